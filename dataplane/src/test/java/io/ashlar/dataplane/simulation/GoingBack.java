@@ -78,20 +78,9 @@ final class GoingBack {
     }
 
     private byte[] read(Volume volume, VolumeView view, SnapshotRow snapshot) {
-        byte[] all = new byte[(int) volume.bytes()];
-        return with(
-                volume,
-                view,
-                snapshot,
-                (reader, done) -> {
-                    int blocks = (int) Blocks.covering(volume.bytes());
-                    Consumer<Payload> found =
-                            payload -> {
-                                System.arraycopy(payload.bytes(), 0, all, 0, all.length);
-                                done.accept(all);
-                            };
-                    reader.read(0, blocks, reply(found));
-                });
+        int blocks = (int) Blocks.covering(volume.bytes());
+        Asking<Payload> everything = (reader, done) -> reader.read(0, blocks, reply(done));
+        return with(volume, view, snapshot, everything).bytes();
     }
 
     private BitSet changed(Volume volume, VolumeView view, SnapshotRow then, SnapshotRow now) {

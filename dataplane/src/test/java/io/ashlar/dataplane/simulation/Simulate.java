@@ -16,7 +16,7 @@ final class Simulate {
     private static final int TRACE_SHOWN = 200;
 
     /** A run of hours says after so many seeds how far it is. */
-    private static final int PROGRESS_EVERY = 10_000;
+    private static final int PROGRESS_EVERY = 2_000;
 
     private Simulate() {}
 
