@@ -82,6 +82,20 @@ final class ArrowsTest {
                             "io.ashlar.metadata..");
 
     @ArchTest
+    static final ArchRule THE_NBD_PROTOCOL_KNOWS_NO_CONNECTION =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + "nbd.protocol..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            ROOT + "nbd",
+                            ROOT + "loop..",
+                            "io.netty.channel..",
+                            "io.netty.handler..",
+                            "java.util.concurrent..");
+
+    @ArchTest
     static final ArchRule A_DEVICE_KNOWS_NO_NETWORK =
             noClasses()
                     .that()

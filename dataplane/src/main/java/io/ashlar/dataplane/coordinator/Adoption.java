@@ -23,7 +23,7 @@ import java.util.Optional;
  */
 final class Adoption {
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Peer member;
     private final Position end;
     private final BlockSet stale;
@@ -36,20 +36,20 @@ final class Adoption {
      *
      * @param end of the extent's own history: no mirror has a change behind it
      */
-    Adoption(Scene scene, Peer member, Position end) {
-        this.scene = scene;
+    Adoption(ExtentState state, Peer member, Position end) {
+        this.state = state;
         this.member = member;
         this.end = end;
         this.stale = new BlockSet(member.stale());
-        this.complete = !scene.inherits();
+        this.complete = !state.inherits();
     }
 
     void begin() {
-        scene.port.noted(new Note.MirrorAdopted(scene.extent(), member.mirror(), stale.size()));
-        if (scene.snapshots() && !stale.isEmpty()) {
+        state.port.noted(new Note.MirrorAdopted(state.extent(), member.mirror(), stale.size()));
+        if (state.snapshots() && !stale.isEmpty()) {
             // What they see of its stale blocks nobody has: they end in this extent.
-            request = scene.nextRequest();
-            scene.send(
+            request = state.nextRequest();
+            state.send(
                     member,
                     new MirrorRequest.StartResync(
                             request, end, new BlockSet(stale), Optional.of(List.of())));
@@ -68,12 +68,12 @@ final class Adoption {
     }
 
     private void next() {
-        request = scene.nextRequest();
+        request = state.nextRequest();
         if (stale.isEmpty()) {
-            scene.send(member, new MirrorRequest.Flush(request, end.seq()));
+            state.send(member, new MirrorRequest.Flush(request, end.seq()));
         } else {
             int page = stale.pages().getFirst();
-            scene.send(member, new MirrorRequest.ReadImage(request, page, stale.mask(page)));
+            state.send(member, new MirrorRequest.ReadImage(request, page, stale.mask(page)));
         }
     }
 
@@ -92,14 +92,14 @@ final class Adoption {
     private void copy(PageImage image) {
         long[] seqs = image.seqs().clone();
         for (int i = 0; i < seqs.length; i++) {
-            boolean inherited = seqs[i] == 0 && scene.inherits();
+            boolean inherited = seqs[i] == 0 && state.inherits();
             seqs[i] = inherited ? 0 : end.seq() + 1;
         }
         PageImage renewed =
                 new PageImage(image.page(), image.indexes(), seqs, image.kinds(), image.data());
         stale.removePage(image.page(), image.mask());
-        request = scene.nextRequest();
-        scene.send(member, new MirrorRequest.CopyPage(request, renewed));
+        request = state.nextRequest();
+        state.send(member, new MirrorRequest.CopyPage(request, renewed));
     }
 
     /** Nobody else has what cannot be read here: it stays so, and reads of it fail. */
@@ -107,7 +107,7 @@ final class Adoption {
         complete = false;
         for (long block : bad) {
             stale.remove(new BlockRange(block, 1));
-            scene.port.noted(new Note.BlockUnreadable(scene.extent(), block));
+            state.port.noted(new Note.BlockUnreadable(state.extent(), block));
         }
         next();
     }

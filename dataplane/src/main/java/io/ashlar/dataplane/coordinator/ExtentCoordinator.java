@@ -43,7 +43,7 @@ final class ExtentCoordinator implements Writes.Listener {
         DOWN
     }
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Takeover takeover;
     private final Writes writes;
     private final Reads reads;
@@ -53,7 +53,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Membership membership;
     private final SnapshotCosts snapshotCosts;
     private final CopyBudget budget;
-    private final Courtesy courtesy = new Courtesy();
+    private final ResyncThrottle throttle = new ResyncThrottle();
     private final Map<Peer, Resync> resyncs = new LinkedHashMap<>();
     private final List<Runnable> untilActive = new ArrayList<>();
     private Phase phase = Phase.TAKING_OVER;
@@ -66,22 +66,22 @@ final class ExtentCoordinator implements Writes.Listener {
      * @param resign the volume goes with an extent that steps down
      */
     ExtentCoordinator(
-            Scene scene,
+            ExtentState state,
             CopyBudget budget,
             Optional<BlockSource> origin,
             long firstBlock,
             Consumer<String> resign) {
         this.resign = resign;
-        this.scene = scene;
+        this.state = state;
         this.budget = budget;
-        this.takeover = new Takeover(scene);
-        this.writes = new Writes(scene, this);
-        this.inheritance = origin.map(from -> new Inheritance(scene, from, firstBlock));
-        scene.inherits(origin.isPresent());
-        this.reads = new Reads(scene, writes, inheritance);
-        this.flushes = new Flushes(scene, writes, reads::promisesHold);
-        this.membership = new Membership(scene, writes, flushes);
-        this.snapshotCosts = new SnapshotCosts(scene);
+        this.takeover = new Takeover(state);
+        this.writes = new Writes(state, this);
+        this.inheritance = origin.map(from -> new Inheritance(state, from, firstBlock));
+        state.inherits(origin.isPresent());
+        this.reads = new Reads(state, writes, inheritance);
+        this.flushes = new Flushes(state, writes, reads::promisesHold);
+        this.membership = new Membership(state, writes, flushes);
+        this.snapshotCosts = new SnapshotCosts(state);
     }
 
     boolean active() {
@@ -96,15 +96,15 @@ final class ExtentCoordinator implements Writes.Listener {
     /** Whether there is something to do that nobody has to ask for. */
     boolean resyncing() {
         return !resyncs.isEmpty()
-                || (scene.enoughStay() && scene.row().inSync().size() > scene.row().staying());
+                || (state.enoughStay() && state.row().inSync().size() > state.row().staying());
     }
 
     boolean cutOff() {
-        return scene.cutOff();
+        return state.cutOff();
     }
 
     boolean knows(MirrorId mirror) {
-        return scene.peer(mirror) != null;
+        return state.peer(mirror) != null;
     }
 
     /**
@@ -113,9 +113,9 @@ final class ExtentCoordinator implements Writes.Listener {
      */
     boolean unsettled() {
         return phase == Phase.TAKING_OVER
-                || !scene.required().stream().allMatch(Peer::ready)
-                || !scene.row().retiring().isEmpty()
-                || scene.row().mirrors().size() != scene.policy.mirrors();
+                || !state.required().stream().allMatch(Peer::ready)
+                || !state.row().retiring().isEmpty()
+                || state.row().mirrors().size() != state.policy.mirrors();
     }
 
     /**
@@ -125,45 +125,45 @@ final class ExtentCoordinator implements Writes.Listener {
      * @param found mirrors that are not known here yet
      */
     void replanned(ExtentRow read, List<Peer> found) {
-        if (phase == Phase.DOWN || read.planVersion() < scene.row().planVersion()) {
+        if (phase == Phase.DOWN || read.planVersion() < state.row().planVersion()) {
             return;
         }
         boolean undecided = phase == Phase.TAKING_OVER || membership.busy();
-        if (undecided || !read.mirrors().containsAll(scene.row().inSync())) {
+        if (undecided || !read.mirrors().containsAll(state.row().inSync())) {
             return;
         }
-        scene.row(scene.row().withPlan(read.mirrors(), read.retiring(), read.planVersion()));
-        found.forEach(scene::add);
+        state.row(state.row().withPlan(read.mirrors(), read.retiring(), read.planVersion()));
+        found.forEach(state::add);
         forgetDropped();
         tick();
     }
 
     /** Lets go of mirrors that the extent no longer has. */
     private void forgetDropped() {
-        for (Peer peer : List.copyOf(scene.peers())) {
-            if (!scene.has(peer)) {
-                peer.reset(scene.now());
+        for (Peer peer : List.copyOf(state.peers())) {
+            if (!state.has(peer)) {
+                peer.reset(state.now());
                 sessionOver(peer);
-                scene.forget(peer);
+                state.forget(peer);
             }
         }
     }
 
     VolumeCoordinator.ExtentStatus status() {
         return new VolumeCoordinator.ExtentStatus(
-                scene.row(),
+                state.row(),
                 active(),
-                scene.required().stream().map(Peer::mirror).toList(),
+                state.required().stream().map(Peer::mirror).toList(),
                 reads.promisesHold(),
                 writes.committed());
     }
 
     ExtentRow row() {
-        return scene.row();
+        return state.row();
     }
 
     int mirrorsWanted() {
-        return scene.policy.mirrors();
+        return state.policy.mirrors();
     }
 
     /** Blocks that mirrors which come back are still to get. */
@@ -173,8 +173,8 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** Tells of each mirror that is written to how long the oldest change has waited for it. */
     void lags(BiConsumer<ServerId, Long> lag) {
-        for (Peer peer : scene.required()) {
-            lag.accept(peer.server(), scene.now() - writes.lacksSince(peer));
+        for (Peer peer : state.required()) {
+            lag.accept(peer.server(), state.now() - writes.lacksSince(peer));
         }
     }
 
@@ -191,7 +191,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** Takes a snapshot now, which must be active; {@code reply} hears when all mirrors have it. */
     Position snapshot(SnapshotId id, Reply<Done> reply) {
-        scene.hasSnapshots();
+        state.hasSnapshots();
         return writes.snapshot(id, reply);
     }
 
@@ -201,11 +201,11 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     void hasSnapshots() {
-        scene.hasSnapshots();
+        state.hasSnapshots();
     }
 
     ExtentId extent() {
-        return scene.extent();
+        return state.extent();
     }
 
     void read(BlockRange range, Reply<Payload> reply) {
@@ -231,12 +231,12 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** What the device of every member has room for. */
     long roomBytes() {
-        return scene.required().stream().mapToLong(Peer::roomBytes).min().orElse(0);
+        return state.required().stream().mapToLong(Peer::roomBytes).min().orElse(0);
     }
 
     void standsAlone() {
         inheritance.ifPresent(Inheritance::over);
-        scene.inherits(false);
+        state.inherits(false);
         reads.standAlone();
     }
 
@@ -245,7 +245,7 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void whenActive(Runnable request) {
-        courtesy.asked(scene.now());
+        throttle.asked(state.now());
         switch (phase) {
             case TAKING_OVER -> untilActive.add(request);
             case ACTIVE -> request.run();
@@ -260,9 +260,9 @@ final class ExtentCoordinator implements Writes.Listener {
         if (phase == Phase.DOWN) {
             return;
         }
-        for (Peer peer : scene.peers()) {
+        for (Peer peer : state.peers()) {
             if (peer.server().equals(server)) {
-                peer.link(up, scene.now());
+                peer.link(up, state.now());
                 sessionOver(peer);
             }
         }
@@ -270,8 +270,8 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     void received(FromMirror message) {
-        Peer peer = scene.peer(message.mirror());
-        if (phase == Phase.DOWN || peer == null || message.epoch() != scene.epoch) {
+        Peer peer = state.peer(message.mirror());
+        if (phase == Phase.DOWN || peer == null || message.epoch() != state.epoch) {
             return;
         }
         if (message.reply() instanceof MirrorReply.Refused refused) {
@@ -290,7 +290,7 @@ final class ExtentCoordinator implements Writes.Listener {
             case MirrorReply.Refused _ -> throw new IllegalStateException("handled before");
             case MirrorReply.Fenced fenced -> fenced(peer, fenced);
             case MirrorReply.Promised promised -> {
-                peer.promised(promised, scene.timing);
+                peer.promised(promised, state.timing);
                 if (phase == Phase.TAKING_OVER) {
                     takeover.heard();
                 } else {
@@ -333,7 +333,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     private void corrupt(Peer peer, MirrorReply.Corrupt corrupt) {
         if (corrupt.id() == MirrorReply.Corrupt.UNASKED) {
-            if (phase == Phase.ACTIVE && scene.member(peer)) {
+            if (phase == Phase.ACTIVE && state.member(peer)) {
                 reads.mend(peer, corrupt);
             }
         } else if (!reads.received(peer, corrupt)) {
@@ -387,16 +387,16 @@ final class ExtentCoordinator implements Writes.Listener {
         if (peer.state() != Peer.State.FENCING) {
             return;
         }
-        peer.fenced(answer, scene.now());
+        peer.fenced(answer, state.now());
         writes.count(peer);
         if (phase == Phase.TAKING_OVER) {
             takeover.advance();
-        } else if (scene.required(peer)) {
+        } else if (state.required(peer)) {
             memberIsBack(peer);
-        } else if (scene.wanted(peer)) {
+        } else if (state.wanted(peer)) {
             resyncLater(peer);
         } else {
-            peer.reset(scene.now()); // fenced again should it be wanted after all
+            peer.reset(state.now()); // fenced again should it be wanted after all
         }
         ask(peer);
     }
@@ -405,7 +405,7 @@ final class ExtentCoordinator implements Writes.Listener {
     private void memberIsBack(Peer peer) {
         if (lostSomething(peer)) {
             membership.mustLeave(peer);
-            peer.failed(scene.now());
+            peer.failed(state.now());
             return;
         }
         nothingIsStale(peer, peer.last());
@@ -423,16 +423,16 @@ final class ExtentCoordinator implements Writes.Listener {
         boolean deviceAtFault = peer.ready() && reply.code() != ErrorCode.INVALID;
         if (reply.code() == ErrorCode.INVALID
                 && (phase == Phase.ACTIVE || takeover.refusesTail(peer))) {
-            peer.reset(scene.now()); // the stream broke, not the mirror
+            peer.reset(state.now()); // the stream broke, not the mirror
         } else {
-            peer.failed(scene.now());
+            peer.failed(state.now());
         }
         sessionOver(peer);
         if (reply.code() == ErrorCode.NO_SPACE) {
             membership.foundFull(peer);
         }
         // One that was joining is no longer required: it is no reason to remove it once it is back.
-        if (phase == Phase.ACTIVE && deviceAtFault && scene.required(peer)) {
+        if (phase == Phase.ACTIVE && deviceAtFault && state.required(peer)) {
             membership.mustLeave(peer);
         }
         tick();
@@ -450,7 +450,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 resync.abandon();
                 resyncs.remove(resync.target());
                 if (resync.target() != peer) {
-                    resync.target().reset(scene.now()); // begins again with another source
+                    resync.target().reset(state.now()); // begins again with another source
                 }
             } else {
                 resync.sourceLost(peer);
@@ -461,11 +461,11 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void resyncLater(Peer target) {
-        Resync resync = new Resync(scene, writes, flushes, membership, budget, courtesy, target);
+        Resync resync = new Resync(state, writes, flushes, membership, budget, throttle, target);
         if (resync.begin()) {
             resyncs.put(target, resync);
         } else {
-            target.failed(scene.now()); // no member to copy from now: tried again later
+            target.failed(state.now()); // no member to copy from now: tried again later
         }
     }
 
@@ -480,7 +480,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         if (change instanceof Command.RecordLossTold told) {
             if (result.applied()) {
-                scene.row(scene.row().withLossesTold(told.losses()));
+                state.row(state.row().withLossesTold(told.losses()));
             }
             return;
         }
@@ -489,18 +489,18 @@ final class ExtentCoordinator implements Writes.Listener {
             return;
         }
         if (change instanceof Command.AddMember add) {
-            Peer added = scene.peer(add.mirror());
+            Peer added = state.peer(add.mirror());
             if (added != null) {
                 Optional.ofNullable(resyncs.remove(added)).ifPresent(Resync::over);
                 writes.receives(added, false);
-                scene.joinsNot(added);
-                if (!scene.member(added)) {
-                    added.reset(scene.now());
+                state.joinsNot(added);
+                if (!state.member(added)) {
+                    added.reset(state.now());
                 }
             }
         }
         if (change instanceof Command.RemoveMember remove) {
-            Peer removed = scene.peer(remove.mirror());
+            Peer removed = state.peer(remove.mirror());
             if (removed != null) {
                 sessionOver(removed);
             }
@@ -513,34 +513,34 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void activated(Command.Activate activate, Answer.MemberResult result) {
-        if (result.leaseEpoch() != scene.epoch || result.row().isEmpty()) {
+        if (result.leaseEpoch() != state.epoch || result.row().isEmpty()) {
             stepDown("the lease is under epoch " + result.leaseEpoch());
             return;
         }
-        scene.row(result.row().getFirst());
+        state.row(result.row().getFirst());
         phase = Phase.ACTIVE;
         writes.begin(takeover.end().seq() + 1);
-        for (Peer peer : scene.peers()) {
-            if (!scene.member(peer) || !peer.ready()) {
-                peer.reset(scene.now());
+        for (Peer peer : state.peers()) {
+            if (!state.member(peer) || !peer.ready()) {
+                peer.reset(state.now());
             } else if (peer.acked() >= writes.committed()
                     && (activate.lossy() || !peer.suspect())) {
                 peer.trusted();
                 nothingIsStale(peer, takeover.end());
-                scene.send(peer, new MirrorRequest.Member(scene.roster()));
+                state.send(peer, new MirrorRequest.Member(state.roster()));
             } else {
                 memberIsBack(peer); // its session broke while the proposal was under way
             }
         }
-        scene.port.noted(
+        state.port.noted(
                 new Note.ExtentActivated(
-                        scene.extent(), scene.epoch, activate.firstSeq(), activate.lossy()));
-        int inSync = scene.row().inSync().size();
+                        state.extent(), state.epoch, activate.firstSeq(), activate.lossy()));
+        int inSync = state.row().inSync().size();
         takeover.leftBehind()
                 .forEach((mirror, why) ->
-                        scene.port.noted(
+                        state.port.noted(
                                 new Note.MirrorLeftBehind(
-                                        scene.extent(), mirror, why.text(), inSync)));
+                                        state.extent(), mirror, why.text(), inSync)));
         List<Runnable> requests = List.copyOf(untilActive);
         untilActive.clear();
         requests.forEach(Runnable::run);
@@ -553,8 +553,8 @@ final class ExtentCoordinator implements Writes.Listener {
      */
     private void nothingIsStale(Peer member, Position last) {
         if (!member.stale().isEmpty()) {
-            long id = scene.nextRequest();
-            scene.send(member, new MirrorRequest.StartResync(id, last, new BlockSet()));
+            long id = state.nextRequest();
+            state.send(member, new MirrorRequest.StartResync(id, last, new BlockSet()));
         }
     }
 
@@ -585,10 +585,10 @@ final class ExtentCoordinator implements Writes.Listener {
     private void advance(Resync resync) {
         if (resync.outOfRoom()) {
             membership.foundFull(resync.target());
-            resync.target().failed(scene.now());
+            resync.target().failed(state.now());
             sessionOver(resync.target());
         } else if (resync.stalled()) {
-            resync.target().reset(scene.now());
+            resync.target().reset(state.now());
             sessionOver(resync.target());
         } else {
             resync.giveUpLateFetches();
@@ -597,24 +597,24 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void fenceAgain() {
-        for (Peer peer : scene.peers()) {
+        for (Peer peer : state.peers()) {
             boolean retry =
                     peer.state() == Peer.State.FAILED
-                            && peer.inStateFor(scene.now()) > scene.timing.term()
+                            && peer.inStateFor(state.now()) > state.timing.term()
                             && membership.mayTry(peer);
-            if (peer.linkUp() && scene.wanted(peer) && (peer.state() == Peer.State.NONE || retry)) {
-                scene.fence(peer);
+            if (peer.linkUp() && state.wanted(peer) && (peer.state() == Peer.State.NONE || retry)) {
+                state.fence(peer);
             }
         }
     }
 
     private void askAll() {
-        scene.peers().forEach(this::ask);
+        state.peers().forEach(this::ask);
     }
 
     private void ask(Peer peer) {
-        if (phase != Phase.DOWN && peer.ready() && peer.askDue(scene.now(), scene.timing)) {
-            scene.ask(peer, phase == Phase.ACTIVE ? writes.committed() : 0);
+        if (phase != Phase.DOWN && peer.ready() && peer.askDue(state.now(), state.timing)) {
+            state.ask(peer, phase == Phase.ACTIVE ? writes.committed() : 0);
         }
     }
 
@@ -626,9 +626,9 @@ final class ExtentCoordinator implements Writes.Listener {
         phase = Phase.DOWN;
         reads.end();
         untilActive.clear();
-        for (Peer peer : scene.peers()) {
+        for (Peer peer : state.peers()) {
             if (peer.ready()) {
-                scene.send(peer, new MirrorRequest.Release());
+                state.send(peer, new MirrorRequest.Release());
             }
         }
         resign.accept(why);

@@ -25,7 +25,7 @@ final class Flushes {
     /** Before the first flush: what an earlier coordinator acknowledged may not be durable. */
     private static final long NOTHING = -1;
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Writes writes;
     private final BooleanSupplier promisesHold;
     private final Map<Long, Flush> open = new LinkedHashMap<>();
@@ -36,8 +36,8 @@ final class Flushes {
      *
      * @param promisesHold whether no later coordinator can have acknowledged anything
      */
-    Flushes(Scene scene, Writes writes, BooleanSupplier promisesHold) {
-        this.scene = scene;
+    Flushes(ExtentState state, Writes writes, BooleanSupplier promisesHold) {
+        this.state = state;
         this.writes = writes;
         this.promisesHold = promisesHold;
     }
@@ -48,12 +48,12 @@ final class Flushes {
             reply.done(Done.DONE);
             return;
         }
-        long id = scene.nextRequest();
-        Flush flush = new Flush(writes.lastSeq(), new HashSet<>(), reply, scene.now());
+        long id = state.nextRequest();
+        Flush flush = new Flush(writes.lastSeq(), new HashSet<>(), reply, state.now());
         open.put(id, flush);
-        for (Peer peer : scene.required()) {
+        for (Peer peer : state.required()) {
             if (peer.ready()) {
-                scene.send(peer, new MirrorRequest.Flush(id, flush.through()));
+                state.send(peer, new MirrorRequest.Flush(id, flush.through()));
             }
         }
     }
@@ -62,7 +62,7 @@ final class Flushes {
     void resend(Peer peer) {
         open.forEach((id, flush) -> {
             if (!flush.answered().contains(peer.mirror())) {
-                scene.send(peer, new MirrorRequest.Flush(id, flush.through()));
+                state.send(peer, new MirrorRequest.Flush(id, flush.through()));
             }
         });
     }
@@ -107,7 +107,7 @@ final class Flushes {
         if (writes.committed() < flush.through()) {
             return false;
         }
-        for (Peer peer : scene.required()) {
+        for (Peer peer : state.required()) {
             if (!flush.answered().contains(peer.mirror())) {
                 return false;
             }

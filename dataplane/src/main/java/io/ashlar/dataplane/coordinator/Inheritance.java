@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Inheritance {
 
-    private final Scene scene;
+    private final ExtentState state;
     private final BlockSource origin;
     private final long firstBlock;
     private final OwnBlocks own;
@@ -39,11 +39,11 @@ final class Inheritance {
      *
      * @param firstBlock of the extent, in the volume
      */
-    Inheritance(Scene scene, BlockSource origin, long firstBlock) {
-        this.scene = scene;
+    Inheritance(ExtentState state, BlockSource origin, long firstBlock) {
+        this.state = state;
         this.origin = origin;
         this.firstBlock = firstBlock;
-        this.own = new OwnBlocks(scene.label.extentBlocks());
+        this.own = new OwnBlocks(state.label.extentBlocks());
     }
 
     /** Asks the members for their lists, and waits for those that will still be members. */
@@ -52,13 +52,13 @@ final class Inheritance {
             return;
         }
         boolean all = true;
-        for (Peer peer : scene.peers()) {
-            if (scene.member(peer) && !peer.suspect() && !answered.contains(peer)) {
+        for (Peer peer : state.peers()) {
+            if (state.member(peer) && !peer.suspect() && !answered.contains(peer)) {
                 all = false;
                 if (peer.ready() && !asked.containsKey(peer)) {
-                    long id = scene.nextRequest();
+                    long id = state.nextRequest();
                     asked.put(peer, id);
-                    scene.send(peer, new MirrorRequest.ListChanged(id, 0));
+                    state.send(peer, new MirrorRequest.ListChanged(id, 0));
                 }
             }
         }

@@ -10,8 +10,8 @@ import java.util.Collection;
  * When everybody knows that unflushed writes are gone (P5). A client whose connection broke with
  * the power comes back on a new one, perhaps by way of another coordinator, and nobody can tell it
  * from a new client. So as long as a loss counts as untold in the extents' rows, the first flush of
- * everyone who comes fails at the server that it came to ({@code forward.SteadyVolume}). It counts
- * as told when a flush was done, whose client has heard of it, and all have had {@link
+ * everyone who comes fails at the server that it came to ({@code forward.FailoverVolume}). It
+ * counts as told when a flush was done, whose client has heard of it, and all have had {@link
  * Timing#LOSS_GRACE} to come back. A client may hear of one loss twice, and one that lost nothing
  * may hear of it; none is left in ignorance.
  */

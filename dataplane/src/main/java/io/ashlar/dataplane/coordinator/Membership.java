@@ -24,14 +24,14 @@ final class Membership {
 
     private static final Duration LONGEST_REST = Duration.ofSeconds(10);
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
     private final SlowMirrors slow = new SlowMirrors();
-    private final Rests full = new Rests(FIRST_REST, LONGEST_REST);
+    private final Backoff full = new Backoff(FIRST_REST, LONGEST_REST);
 
     /** Clients wait at each break of a link that comes and goes. */
-    private final Rests gone = new Rests(FIRST_REST, LONGEST_REST);
+    private final Backoff gone = new Backoff(FIRST_REST, LONGEST_REST);
 
     private final Set<MirrorId> lost = new HashSet<>();
     private Command.@Nullable MemberChange proposed;
@@ -42,8 +42,8 @@ final class Membership {
     /** Why, and since when nothing else was in the way. */
     private record Due(LeaveReason why, long since) {}
 
-    Membership(Scene scene, Writes writes, Flushes flushes) {
-        this.scene = scene;
+    Membership(ExtentState state, Writes writes, Flushes flushes) {
+        this.state = state;
         this.writes = writes;
         this.flushes = flushes;
     }
@@ -55,19 +55,19 @@ final class Membership {
 
     /** A mirror's device refused what it was sent for want of room. */
     void foundFull(Peer peer) {
-        if (full.begin(peer.mirror(), scene.now())) {
-            scene.port.noted(new Note.MirrorFull(scene.extent(), peer.mirror()));
+        if (full.begin(peer.mirror(), state.now())) {
+            state.port.noted(new Note.MirrorFull(state.extent(), peer.mirror()));
         }
     }
 
     /** Whether one whose device was full may be tried again. */
     boolean mayTry(Peer peer) {
-        return full.over(peer.mirror(), scene.now());
+        return full.over(peer.mirror(), state.now());
     }
 
     /** Whether nobody is left who could go on alone. */
     boolean allMustLeave() {
-        return scene.required().stream().allMatch(peer -> lost.contains(peer.mirror()));
+        return state.required().stream().allMatch(peer -> lost.contains(peer.mirror()));
     }
 
     /**
@@ -76,8 +76,8 @@ final class Membership {
      */
     boolean mayJoin(Peer target, long laggedAt) {
         return proposed == null
-                && gone.over(target.mirror(), scene.now())
-                && slow.mayJoin(target.mirror(), laggedAt, scene.now());
+                && gone.over(target.mirror(), state.now())
+                && slow.mayJoin(target.mirror(), laggedAt, state.now());
     }
 
     boolean busy() {
@@ -88,7 +88,7 @@ final class Membership {
     void add(Peer target) {
         propose(
                 new Command.AddMember(
-                        scene.extent(), scene.epoch, scene.row().setVersion(), target.mirror()));
+                        state.extent(), state.epoch, state.row().setVersion(), target.mirror()));
     }
 
     /**
@@ -96,12 +96,12 @@ final class Membership {
      * after the reason arose. What they had said before may be what the last of them said.
      */
     void removeIfDue() {
-        if (proposed != null || scene.row().inSync().size() < 2) {
+        if (proposed != null || state.row().inSync().size() < 2) {
             return;
         }
-        for (Peer peer : scene.required()) {
+        for (Peer peer : state.required()) {
             Optional<LeaveReason> why =
-                    scene.member(peer) ? whyRemove(peer) : Optional.<LeaveReason>empty();
+                    state.member(peer) ? whyRemove(peer) : Optional.<LeaveReason>empty();
             if (why.isEmpty()) {
                 leaving.remove(peer.mirror());
                 continue;
@@ -111,8 +111,8 @@ final class Membership {
             }
             Due due = leaving.get(peer.mirror());
             if (due == null || due.why() != why.get()) {
-                leaving.put(peer.mirror(), new Due(why.get(), scene.now()));
-                others(peer).filter(Peer::ready).forEach(o -> scene.ask(o, writes.committed()));
+                leaving.put(peer.mirror(), new Due(why.get(), state.now()));
+                others(peer).filter(Peer::ready).forEach(o -> state.ask(o, writes.committed()));
             } else if (others(peer).anyMatch(other -> remains(other, due.since()))) {
                 remove(peer, due.why());
                 return;
@@ -128,56 +128,56 @@ final class Membership {
     }
 
     private Stream<Peer> others(Peer leaver) {
-        return scene.required().stream().filter(peer -> peer != leaver);
+        return state.required().stream().filter(peer -> peer != leaver);
     }
 
     private boolean remains(Peer peer, long since) {
-        return scene.member(peer) && holdsEverything(peer) && peer.heardSince(since);
+        return state.member(peer) && holdsEverything(peer) && peer.heardSince(since);
     }
 
     private void remove(Peer peer, LeaveReason why) {
         if (why == LeaveReason.SLOW) {
-            slow.struck(peer.mirror(), scene.now());
+            slow.struck(peer.mirror(), state.now());
         }
         if (why == LeaveReason.UNREACHABLE || why == LeaveReason.SILENT) {
-            gone.begin(peer.mirror(), scene.now());
+            gone.begin(peer.mirror(), state.now());
         }
-        scene.port.noted(
+        state.port.noted(
                 new Note.RemovalProposed(
-                        scene.extent(),
+                        state.extent(),
                         peer.mirror(),
                         why.text(),
                         why == LeaveReason.SLOW,
                         why == LeaveReason.RETIRING));
         propose(
                 new Command.RemoveMember(
-                        scene.extent(), scene.epoch, scene.row().setVersion(), peer.mirror()));
+                        state.extent(), state.epoch, state.row().setVersion(), peer.mirror()));
     }
 
     private Optional<LeaveReason> whyRemove(Peer peer) {
-        long now = scene.now();
+        long now = state.now();
         if (lost.contains(peer.mirror())) {
             return Optional.of(LeaveReason.LOST);
         }
         return switch (peer.state()) {
             case NONE ->
-                    peer.inStateFor(now) > scene.timing.linkGrace()
+                    peer.inStateFor(now) > state.timing.linkGrace()
                             ? Optional.of(LeaveReason.UNREACHABLE)
                             : Optional.empty();
             case FENCING ->
-                    peer.inStateFor(now) > scene.timing.stallLimit()
+                    peer.inStateFor(now) > state.timing.stallLimit()
                             ? Optional.of(LeaveReason.SILENT)
                             : Optional.empty();
             case FAILED -> Optional.of(LeaveReason.REFUSES);
             case READY -> {
-                if (peer.silentFor(now) > scene.timing.stallLimit()) {
+                if (peer.silentFor(now) > state.timing.stallLimit()) {
                     yield Optional.of(LeaveReason.SILENT);
                 }
                 if (slow(peer, now)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
                 // A copy more was made first: redundancy is never lowered by a move.
-                yield scene.retiring(peer) && scene.enoughStay()
+                yield state.retiring(peer) && state.enoughStay()
                         ? Optional.of(LeaveReason.RETIRING)
                         : Optional.empty();
             }
@@ -186,10 +186,10 @@ final class Membership {
 
     /** Slowness alone never takes a volume below its policy. */
     private boolean slow(Peer peer, long now) {
-        if (scene.row().inSync().size() <= scene.policy.minInSync()) {
+        if (state.row().inSync().size() <= state.policy.minInSync()) {
             return false;
         }
-        long then = now - scene.timing.slowLimit();
+        long then = now - state.timing.slowLimit();
         return writes.lacksSince(peer) - then < 0 || flushes.waitsSince(peer, then);
     }
 
@@ -200,13 +200,13 @@ final class Membership {
      */
     private boolean othersHoldEverything(Peer leaving) {
         boolean someoneDoes = false;
-        for (Peer peer : scene.required()) {
+        for (Peer peer : state.required()) {
             if (peer == leaving) {
                 continue;
             }
             if (holdsEverything(peer)) {
-                someoneDoes |= scene.member(peer); // one that joins may yet fail to
-            } else if (!scene.member(peer) || whyRemove(peer).isEmpty()) {
+                someoneDoes |= state.member(peer); // one that joins may yet fail to
+            } else if (!state.member(peer) || whyRemove(peer).isEmpty()) {
                 return false;
             }
         }
@@ -218,14 +218,14 @@ final class Membership {
         return peer.ready()
                 && !peer.suspect()
                 && writes.hasAll(peer)
-                && peer.promiseHolds(scene.now())
-                && peer.silentFor(scene.now()) <= scene.timing.stallLimit();
+                && peer.promiseHolds(state.now())
+                && peer.silentFor(state.now()) <= state.timing.stallLimit();
     }
 
     private void propose(Command.MemberChange change) {
         proposed = change;
         leaving.clear();
-        scene.port.propose(change);
+        state.port.propose(change);
     }
 
     /**
@@ -239,22 +239,22 @@ final class Membership {
         if (!change.equals(proposed)) {
             return true;
         }
-        if (result.leaseEpoch() != scene.epoch || result.row().isEmpty()) {
+        if (result.leaseEpoch() != state.epoch || result.row().isEmpty()) {
             return false;
         }
         proposed = null;
-        ExtentRow before = scene.row();
+        ExtentRow before = state.row();
         ExtentRow after = result.row().getFirst();
-        scene.row(after);
-        for (Peer peer : scene.peers()) {
+        state.row(after);
+        for (Peer peer : state.peers()) {
             boolean was = before.inSync().contains(peer.mirror());
             boolean is = after.inSync().contains(peer.mirror());
             if (was && !is) {
                 lost.remove(peer.mirror());
-                peer.reset(scene.now());
-                scene.port.noted(new Note.MemberRemoved(scene.extent(), peer.mirror()));
+                peer.reset(state.now());
+                state.port.noted(new Note.MemberRemoved(state.extent(), peer.mirror()));
             } else if (!was && is) {
-                scene.port.noted(new Note.MemberAdded(scene.extent(), peer.mirror()));
+                state.port.noted(new Note.MemberAdded(state.extent(), peer.mirror()));
             }
         }
         return true;

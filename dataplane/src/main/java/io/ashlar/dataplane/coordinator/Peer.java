@@ -179,7 +179,7 @@ final class Peer {
         return roomBytes;
     }
 
-    /** What of that is taken by changes that it has not acknowledged ({@link Room#cost}). */
+    /** What of that is taken by changes that it has not acknowledged ({@link SpaceCheck#cost}). */
     long onItsWay() {
         return onItsWay;
     }

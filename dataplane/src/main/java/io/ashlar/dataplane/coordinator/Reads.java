@@ -30,7 +30,7 @@ final class Reads {
     /** More than any number of reads under way. */
     private static final int LATE = 1 << 29;
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Writes writes;
     private final Optional<Inheritance> inheritance;
     private final Map<Long, PendingRead> sent = new HashMap<>();
@@ -39,8 +39,8 @@ final class Reads {
     private List<PendingRead> waiting = new ArrayList<>();
     private boolean over;
 
-    Reads(Scene scene, Writes writes, Optional<Inheritance> inheritance) {
-        this.scene = scene;
+    Reads(ExtentState state, Writes writes, Optional<Inheritance> inheritance) {
+        this.state = state;
         this.writes = writes;
         this.inheritance = inheritance;
     }
@@ -165,8 +165,8 @@ final class Reads {
     }
 
     boolean promisesHold() {
-        long now = scene.now();
-        for (Peer peer : scene.required()) {
+        long now = state.now();
+        for (Peer peer : state.required()) {
             if (!peer.promiseHolds(now)) {
                 return false;
             }
@@ -178,13 +178,13 @@ final class Reads {
         Optional<Peer> source = source(read);
         if (source.isEmpty()) {
             read.unsent();
-            if (read.triedAll(scene.row().inSync())) {
+            if (read.triedAll(state.row().inSync())) {
                 read.fail(
                         ErrorCode.CORRUPT,
                         "blocks "
                                 + read.range()
                                 + " of extent "
-                                + scene.extent()
+                                + state.extent()
                                 + " fail verification on every in-sync mirror");
             } else {
                 waiting.add(read); // a member's session will come back, or the member will leave
@@ -192,11 +192,11 @@ final class Reads {
             return;
         }
         Peer peer = source.get();
-        long id = scene.nextRequest();
-        read.sentTo(peer, scene.now());
+        long id = state.nextRequest();
+        read.sentTo(peer, state.now());
         peer.reading(1);
         sent.put(id, read);
-        scene.send(
+        state.send(
                 peer,
                 read.survey()
                         ? new MirrorRequest.Survey(id, read.range())
@@ -208,12 +208,12 @@ final class Reads {
      * whose disk takes too long for its reads only if there is no other.
      */
     private Optional<Peer> source(PendingRead read) {
-        long now = scene.now();
+        long now = state.now();
         Peer best = null;
         int cost = Integer.MAX_VALUE;
-        for (Peer peer : scene.peers()) {
+        for (Peer peer : state.peers()) {
             if (canSupply(peer, read)) {
-                int late = read.wasLateAt(peer) ? 2 : peer.dawdles(now, scene.timing) ? 1 : 0;
+                int late = read.wasLateAt(peer) ? 2 : peer.dawdles(now, state.timing) ? 1 : 0;
                 int here = late * LATE + (peer.local() ? 0 : 1 + peer.reading());
                 if (here < cost) {
                     best = peer;
@@ -225,7 +225,7 @@ final class Reads {
     }
 
     private boolean canSupply(Peer peer, PendingRead read) {
-        return scene.supplies(peer) && !read.avoids(peer.mirror());
+        return state.supplies(peer) && !read.avoids(peer.mirror());
     }
 
     void received(Peer peer, MirrorReply.Blocks reply) {
@@ -274,7 +274,7 @@ final class Reads {
         PendingRead read = sent.remove(id);
         if (read != null) {
             peer.reading(-1);
-            if (!scene.member(peer)) {
+            if (!state.member(peer)) {
                 read.unsent();
                 advance(read);
                 return null;
@@ -290,12 +290,12 @@ final class Reads {
      */
     private void repair(PendingRead read) {
         read.eachRepair((mirror, block, seq, payload) -> {
-            Peer peer = scene.peer(mirror);
+            Peer peer = state.peer(mirror);
             if (peer != null
                     && peer.ready()
                     && inheritance.filter(from -> from.inherited(block)).isEmpty()) {
-                scene.send(peer, new MirrorRequest.Repair(block, seq, payload));
-                scene.port.noted(new Note.BlockRepaired(scene.extent(), mirror, block));
+                state.send(peer, new MirrorRequest.Repair(block, seq, payload));
+                state.port.noted(new Note.BlockRepaired(state.extent(), mirror, block));
             }
         });
     }
@@ -349,15 +349,15 @@ final class Reads {
      * too long: a mirror answers for itself while its disk hangs.
      */
     void tick() {
-        long now = scene.now();
-        long limit = scene.timing.stallLimit();
+        long now = state.now();
+        long limit = state.timing.stallLimit();
         reissue(read -> read.peer().silentFor(now) > limit && source(read).isPresent());
         reissue(read -> {
             long waited = now - read.sentAt();
-            if (waited > scene.timing.slowLimit()) {
+            if (waited > state.timing.slowLimit()) {
                 read.forgetLate();
             }
-            boolean late = waited > scene.timing.term() && hasOther(read);
+            boolean late = waited > state.timing.term() && hasOther(read);
             if (late) {
                 read.late();
                 read.peer().dawdled(now);
@@ -369,7 +369,7 @@ final class Reads {
 
     /** Whether a member could supply it that was not asked for it in vain yet. */
     private boolean hasOther(PendingRead read) {
-        for (Peer peer : scene.peers()) {
+        for (Peer peer : state.peers()) {
             if (peer != read.peer() && !read.wasLateAt(peer) && canSupply(peer, read)) {
                 return true;
             }

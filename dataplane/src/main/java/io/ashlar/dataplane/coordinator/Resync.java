@@ -69,12 +69,12 @@ final class Resync {
     /** Beyond this, what is on its way to the target takes too much memory, here and there. */
     private static final long FAR_BEHIND_BYTES = 24L << 20;
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
     private final Membership membership;
     private final CopyBudget budget;
-    private final Courtesy courtesy;
+    private final ResyncThrottle throttle;
     private final Peer target;
 
     private Step step = Step.LISTING;
@@ -104,21 +104,21 @@ final class Resync {
     private @Nullable Peer listSource;
 
     Resync(
-            Scene scene,
+            ExtentState state,
             Writes writes,
             Flushes flushes,
             Membership membership,
             CopyBudget budget,
-            Courtesy courtesy,
+            ResyncThrottle throttle,
             Peer target) {
-        this.scene = scene;
+        this.state = state;
         this.writes = writes;
         this.flushes = flushes;
         this.membership = membership;
         this.budget = budget;
-        this.courtesy = courtesy;
+        this.throttle = throttle;
         this.target = target;
-        this.laggedAt = scene.now();
+        this.laggedAt = state.now();
         this.stale = new BlockSet(target.stale());
     }
 
@@ -137,20 +137,20 @@ final class Resync {
         if (source.isEmpty()) {
             return false;
         }
-        long shared = SharedHistory.lastShared(target.last(), scene.row().history());
+        long shared = SharedHistory.lastShared(target.last(), state.row().history());
         listSource = source.get();
-        listAtTarget = scene.nextRequest();
-        listAtSource = scene.nextRequest();
+        listAtTarget = state.nextRequest();
+        listAtSource = state.nextRequest();
         // What is not yet on every mirror, and what comes until the start, is stale too.
         for (OpenWrite write : writes.open()) {
             stale.add(write.range());
         }
-        scene.send(target, new MirrorRequest.ListChanged(listAtTarget, shared));
-        scene.send(source.get(), new MirrorRequest.ListChanged(listAtSource, shared));
-        if (scene.snapshots()) {
+        state.send(target, new MirrorRequest.ListChanged(listAtTarget, shared));
+        state.send(source.get(), new MirrorRequest.ListChanged(listAtSource, shared));
+        if (state.snapshots()) {
             listsToCome++;
-            listOfCuts = scene.nextRequest();
-            scene.send(source.get(), new MirrorRequest.ListCuts(listOfCuts));
+            listOfCuts = state.nextRequest();
+            state.send(source.get(), new MirrorRequest.ListCuts(listOfCuts));
         }
         budget.begins();
         return true;
@@ -164,7 +164,7 @@ final class Resync {
         }
         BlockRange range = record.change().range();
         if (record.change() instanceof Change.Data && step != Step.LISTING) {
-            underWay.add(new UnderWay(record.position().seq(), range.bytes(), scene.now()));
+            underWay.add(new UnderWay(record.position().seq(), range.bytes(), state.now()));
             bytesUnderWay += range.bytes();
         }
         if (step == Step.LISTING) {
@@ -196,22 +196,22 @@ final class Resync {
             return;
         }
         step = Step.COPYING;
-        Position start = new Position(scene.epoch, writes.lastSeq());
-        long id = scene.nextRequest();
+        Position start = new Position(state.epoch, writes.lastSeq());
+        long id = state.nextRequest();
         copying.add(id);
-        scene.send(
+        state.send(
                 target,
                 new MirrorRequest.StartResync(id, start, new BlockSet(stale), cutsAtTarget()));
         target.startedAt(start.seq());
         startSeq = start.seq();
         writes.receives(target, true);
-        scene.port.noted(new Note.ResyncStarted(scene.extent(), target.mirror(), stale.size()));
+        state.port.noted(new Note.ResyncStarted(state.extent(), target.mirror(), stale.size()));
         advance();
     }
 
     /** Software that knows no snapshots is not asked to. */
     private Optional<List<Cut>> cutsAtTarget() {
-        return scene.snapshots() ? Optional.of(cuts) : Optional.empty();
+        return state.snapshots() ? Optional.of(cuts) : Optional.empty();
     }
 
     /** Copies on, joins, proposes: whatever can be done now. */
@@ -227,7 +227,7 @@ final class Resync {
     }
 
     private void copyOn() {
-        long now = scene.now();
+        long now = state.now();
         boolean nothingLeft = stale.isEmpty() && putOff.isEmpty();
         if (nothingLeft || outOfRoom() || !mayBegin(now) || !budget.any(now)) {
             return; // asked at every answer of a mirror: the pages are not looked at in vain
@@ -240,7 +240,7 @@ final class Resync {
             if (!budget.take((long) Blocks.SIZE * part.get().blocks(), now)) {
                 return;
             }
-            courtesy.begins(now);
+            throttle.begins(now);
             locked.add(page);
             writes.lock(page, () -> fetch(page));
             if (!mayBegin(now)) {
@@ -256,7 +256,7 @@ final class Resync {
     }
 
     private boolean mayBegin(long now) {
-        return courtesy.mayBegin(underWay(), now) && budget.mayBegin(underWay());
+        return throttle.mayBegin(underWay(), now) && budget.mayBegin(underWay());
     }
 
     private int underWay() {
@@ -270,20 +270,20 @@ final class Resync {
             unlock(page);
             return;
         }
-        long id = scene.nextRequest();
-        fetching.put(id, new Fetch(page, part.get(), scene.now()));
-        scene.send(part.get().source(), new MirrorRequest.ReadImage(id, page, part.get().mask()));
+        long id = state.nextRequest();
+        fetching.put(id, new Fetch(page, part.get(), state.now()));
+        state.send(part.get().source(), new MirrorRequest.ReadImage(id, page, part.get().mask()));
     }
 
     /** What of a page is to be copied next and from whom: the most that one member can read. */
     private Optional<Part> part(int page) {
-        int blocks = Math.min(courtesy.blocks(scene.now()), budget.blocks());
+        int blocks = Math.min(throttle.blocks(state.now()), budget.blocks());
         return members()
                 .map(peer ->
                         new Part(
                                 peer,
                                 unreadable.without(
-                                        peer.mirror(), page, stale.mask(page), scene.now())))
+                                        peer.mirror(), page, stale.mask(page), state.now())))
                 .filter(part -> part.blocks() > 0)
                 .min(
                         Comparator.comparingInt((Part part) -> -part.blocks())
@@ -292,9 +292,9 @@ final class Resync {
     }
 
     private Stream<Peer> members() {
-        return scene.peers().stream()
+        return state.peers().stream()
                 .filter(peer ->
-                        peer != target && peer.ready() && scene.member(peer) && !peer.suspect());
+                        peer != target && peer.ready() && state.member(peer) && !peer.suspect());
     }
 
     void received(MirrorReply.Image reply) {
@@ -302,17 +302,17 @@ final class Resync {
         if (fetch == null) {
             return;
         }
-        if (!lastResort && !Room.fits(target, reply.image().data().bytes().length)) {
+        if (!lastResort && !SpaceCheck.fits(target, reply.image().data().bytes().length)) {
             putOff(reply.image());
             return;
         }
-        long id = scene.nextRequest();
+        long id = state.nextRequest();
         copying.add(id);
-        scene.send(target, new MirrorRequest.CopyPage(id, reply.image()));
+        state.send(target, new MirrorRequest.CopyPage(id, reply.image()));
         stale.removePage(fetch.page(), reply.image().mask());
-        scene.port.noted(
+        state.port.noted(
                 new Note.BlocksCopied(
-                        scene.extent(),
+                        state.extent(),
                         target.mirror(),
                         reply.image().indexes().length,
                         stale.size() + putOff.size()));
@@ -329,7 +329,7 @@ final class Resync {
 
     private void ended() {
         if (underWay() == 0) {
-            courtesy.ended(scene.now());
+            throttle.ended(state.now());
         }
         advance();
     }
@@ -341,11 +341,11 @@ final class Resync {
             return false;
         }
         int page = fetch.page();
-        unreadable.addBlocks(fetch.source().mirror(), page, reply.bad(), scene.now());
+        unreadable.addBlocks(fetch.source().mirror(), page, reply.bad(), state.now());
         for (long block : reply.bad()) {
             if (members().allMatch(peer -> unreadable.contains(peer.mirror(), page, block))
                     && unreadable.report(block)) {
-                scene.port.noted(new Note.BlockUnreadable(scene.extent(), block));
+                state.port.noted(new Note.BlockUnreadable(state.extent(), block));
             }
         }
         unlock(page);
@@ -381,10 +381,10 @@ final class Resync {
         step = Step.JOINING;
         // From here on nothing is acknowledged or flushed without it: what its own flush below does
         // not cover, a flush of a client does (H7).
-        scene.joins(target);
+        state.joins(target);
         flushes.resend(target);
-        joinRequest = scene.nextRequest();
-        scene.send(target, new MirrorRequest.JoinReady(joinRequest, writes.lastSeq()));
+        joinRequest = state.nextRequest();
+        state.send(target, new MirrorRequest.JoinReady(joinRequest, writes.lastSeq()));
     }
 
     /**
@@ -393,8 +393,8 @@ final class Resync {
      */
     private void sync() {
         if (syncRequest == 0) {
-            syncRequest = scene.nextRequest();
-            scene.send(target, new MirrorRequest.Flush(syncRequest, writes.lastSeq()));
+            syncRequest = state.nextRequest();
+            state.send(target, new MirrorRequest.Flush(syncRequest, writes.lastSeq()));
         }
     }
 
@@ -412,13 +412,13 @@ final class Resync {
 
     /** Whether the target has stopped keeping up, so that nobody should wait for it. */
     boolean stalled() {
-        long now = scene.now();
+        long now = state.now();
         return switch (step) {
             case PROPOSED -> false;
             case LISTING -> silent(now);
             case COPYING -> silent(now) || bytesBehind(now) > FAR_BEHIND_BYTES;
             case JOINING -> {
-                long then = now - scene.timing.slowLimit();
+                long then = now - state.timing.slowLimit();
                 yield silent(now)
                         || writes.lacksSince(target) - then < 0
                         || flushes.waitsSince(target, then);
@@ -430,14 +430,14 @@ final class Resync {
         while (!underWay.isEmpty() && underWay.peek().seq() <= target.acked()) {
             bytesUnderWay -= underWay.remove().bytes();
         }
-        if (!underWay.isEmpty() && now - underWay.peek().since() > scene.timing.slowLimit() / 10) {
+        if (!underWay.isEmpty() && now - underWay.peek().since() > state.timing.slowLimit() / 10) {
             laggedAt = now;
         }
         return bytesUnderWay;
     }
 
     private boolean silent(long now) {
-        return target.silentFor(now) > scene.timing.stallLimit();
+        return target.silentFor(now) > state.timing.stallLimit();
     }
 
     void received(MirrorReply.Ready reply) {
@@ -449,7 +449,7 @@ final class Resync {
     }
 
     private void proposeIfReady() {
-        if (ready && target.promiseHolds(scene.now()) && !membership.busy()) {
+        if (ready && target.promiseHolds(state.now()) && !membership.busy()) {
             step = Step.PROPOSED;
             membership.add(target);
         }
@@ -470,10 +470,10 @@ final class Resync {
      * what it does not give in time counts as unreadable there for a while.
      */
     void giveUpLateFetches() {
-        long now = scene.now();
+        long now = state.now();
         for (Map.Entry<Long, Fetch> entry : List.copyOf(fetching.entrySet())) {
             Fetch fetch = entry.getValue();
-            if (now - fetch.since() > scene.timing.term()) {
+            if (now - fetch.since() > state.timing.term()) {
                 fetching.remove(entry.getKey());
                 unreadable.add(fetch.source().mirror(), fetch.page(), fetch.part().mask(), now);
                 unlock(fetch.page());
@@ -496,7 +496,7 @@ final class Resync {
         over();
         writes.receives(target, false);
         if (step == Step.JOINING) {
-            scene.joinsNot(target);
+            state.joinsNot(target);
         }
         fetching.clear();
         for (int page : List.copyOf(locked)) {

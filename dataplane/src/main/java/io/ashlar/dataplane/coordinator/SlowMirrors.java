@@ -15,12 +15,12 @@ final class SlowMirrors {
 
     static final long LONGEST_REST = Duration.ofMinutes(5).toNanos();
 
-    private final Rests rests =
-            new Rests(Duration.ofNanos(FIRST_REST), Duration.ofNanos(LONGEST_REST));
+    private final Backoff backoff =
+            new Backoff(Duration.ofNanos(FIRST_REST), Duration.ofNanos(LONGEST_REST));
 
     /** It is being taken out of the set because it is slow. */
     void struck(MirrorId mirror, long now) {
-        rests.begin(mirror, now);
+        backoff.begin(mirror, now);
     }
 
     /**
@@ -29,6 +29,6 @@ final class SlowMirrors {
      * @param laggedAt when it was last behind by more than it may
      */
     boolean mayJoin(MirrorId mirror, long laggedAt, long now) {
-        return !rests.any(mirror) || (rests.over(mirror, now) && now - laggedAt >= FIRST_REST);
+        return !backoff.any(mirror) || (backoff.over(mirror, now) && now - laggedAt >= FIRST_REST);
     }
 }

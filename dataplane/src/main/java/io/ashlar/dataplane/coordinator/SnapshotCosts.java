@@ -20,29 +20,29 @@ final class SnapshotCosts {
 
     private static final long UNKNOWN = -1;
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Map<MirrorId, Answer> answers = new HashMap<>();
 
     /** What a mirror said, or is to say, in one session. */
     private record Answer(long conn, long id, long askedAt, long bytes) {}
 
-    SnapshotCosts(Scene scene) {
-        this.scene = scene;
+    SnapshotCosts(ExtentState state) {
+        this.state = state;
     }
 
     /** Whether all required mirrors have said it a moment ago; those that have not are asked. */
     boolean known() {
         boolean all = true;
-        for (Peer peer : scene.required()) {
+        for (Peer peer : state.required()) {
             Answer answer = answers.get(peer.mirror());
             boolean fresh =
                     answer != null
                             && answer.conn == peer.conn()
-                            && scene.now() - answer.askedAt < FRESH;
+                            && state.now() - answer.askedAt < FRESH;
             if (!fresh && peer.ready()) {
-                long id = scene.nextRequest();
-                answers.put(peer.mirror(), new Answer(peer.conn(), id, scene.now(), UNKNOWN));
-                scene.send(peer, new MirrorRequest.ListCuts(id));
+                long id = state.nextRequest();
+                answers.put(peer.mirror(), new Answer(peer.conn(), id, state.now(), UNKNOWN));
+                state.send(peer, new MirrorRequest.ListCuts(id));
             }
             all &= fresh && answer != null && answer.bytes != UNKNOWN;
         }
@@ -68,12 +68,12 @@ final class SnapshotCosts {
     static boolean fit(Collection<SnapshotCosts> extents, int together) {
         Map<DeviceId, Long> left = new HashMap<>();
         for (SnapshotCosts extent : extents) {
-            for (Peer peer : extent.scene.required()) {
+            for (Peer peer : extent.state.required()) {
                 left.merge(peer.device(), peer.roomBytes(), Math::min);
             }
         }
         for (SnapshotCosts extent : extents) {
-            for (Peer peer : extent.scene.required()) {
+            for (Peer peer : extent.state.required()) {
                 Answer answer = extent.answers.get(peer.mirror());
                 long takes = peer.onItsWay() + (answer == null ? 0 : together * answer.bytes);
                 left.merge(peer.device(), -takes, Long::sum);

@@ -36,7 +36,7 @@ final class Takeover {
         ACTIVATING
     }
 
-    private final Scene scene;
+    private final ExtentState state;
     private Phase phase = Phase.FENCING;
     private final long startedAt;
     private List<Peer> keep = List.of();
@@ -56,9 +56,9 @@ final class Takeover {
     private long rolledAt;
     private final Map<MirrorId, LeaveReason> leftBehind = new LinkedHashMap<>();
 
-    Takeover(Scene scene) {
-        this.scene = scene;
-        this.startedAt = scene.now();
+    Takeover(ExtentState state) {
+        this.state = state;
+        this.startedAt = state.now();
     }
 
     /** Position of the last change before this epoch. */
@@ -68,12 +68,12 @@ final class Takeover {
 
     /** Sends what can be sent, decides what can be decided. */
     void advance() {
-        for (Peer peer : scene.peers()) {
+        for (Peer peer : state.peers()) {
             boolean retry =
                     peer.state() == Peer.State.FAILED
-                            && peer.inStateFor(scene.now()) > scene.timing.term();
-            if (scene.member(peer) && peer.linkUp() && (peer.state() == Peer.State.NONE || retry)) {
-                scene.fence(peer);
+                            && peer.inStateFor(state.now()) > state.timing.term();
+            if (state.member(peer) && peer.linkUp() && (peer.state() == Peer.State.NONE || retry)) {
+                state.fence(peer);
             }
         }
         switch (phase) {
@@ -100,7 +100,7 @@ final class Takeover {
             // One that refuses is left alone for a while, so that the others can go on without it.
             keep.stream()
                     .filter(other -> other.state() != Peer.State.FAILED)
-                    .forEach(other -> other.reset(scene.now()));
+                    .forEach(other -> other.reset(state.now()));
         }
     }
 
@@ -108,8 +108,8 @@ final class Takeover {
         List<Peer> answered = new ArrayList<>();
         List<Peer> trusted = new ArrayList<>();
         boolean mayStillAnswer = false;
-        for (Peer peer : scene.peers()) {
-            if (!scene.member(peer)) {
+        for (Peer peer : state.peers()) {
+            if (!state.member(peer)) {
                 continue;
             }
             if (peer.ready()) {
@@ -126,7 +126,7 @@ final class Takeover {
             lossy = false;
             roll(trusted, trusted.stream().max(byPosition).orElseThrow());
         } else if (trusted.isEmpty()
-                && answered.size() == scene.row().inSync().size()
+                && answered.size() == state.row().inSync().size()
                 && !answered.isEmpty()) {
             // The power of them all was lost (P5): the one that holds most goes on, alone.
             lossy = true;
@@ -164,15 +164,15 @@ final class Takeover {
      * (it is gone, frozen or cut off) no longer than its silence would be borne in service.
      */
     private boolean mayStillAnswer(Peer peer) {
-        long waited = scene.now() - startedAt;
+        long waited = state.now() - startedAt;
         return switch (peer.state()) {
             case FENCING ->
-                    peer.inStateFor(scene.now())
+                    peer.inStateFor(state.now())
                             < (peer.expected()
-                                    ? 2 * scene.timing.term()
-                                    : scene.timing.stallLimit());
+                                    ? 2 * state.timing.term()
+                                    : state.timing.stallLimit());
             case NONE ->
-                    waited < (peer.expected() ? scene.timing.term() : scene.timing.linkGrace());
+                    waited < (peer.expected() ? state.timing.term() : state.timing.linkGrace());
             case FAILED -> false;
             case READY -> false;
         };
@@ -181,13 +181,13 @@ final class Takeover {
     private void roll(List<Peer> chosen, Peer source) {
         keep = chosen;
         end = source.last();
-        decidedAt = scene.now();
+        decidedAt = state.now();
         rolledAt = decidedAt;
         tailSource = Optional.empty();
         phase = Phase.ROLLING;
         keep.forEach(peer -> peer.startedAt(peer.last().seq()));
         if (leavesSomebody()) {
-            keep.forEach(peer -> scene.ask(peer, 0));
+            keep.forEach(peer -> state.ask(peer, 0));
         }
         readTail();
         finishRolling();
@@ -197,9 +197,9 @@ final class Takeover {
         long lowest = keep.stream().mapToLong(Peer::acked).min().orElse(end.seq());
         if (lowest < end.seq()) {
             Peer source = keep.stream().filter(p -> p.last().equals(end)).findFirst().orElseThrow();
-            tailRequest = scene.nextRequest();
+            tailRequest = state.nextRequest();
             tailSource = Optional.of(source);
-            scene.send(source, new MirrorRequest.ReadTail(tailRequest, lowest + 1, end.seq()));
+            state.send(source, new MirrorRequest.ReadTail(tailRequest, lowest + 1, end.seq()));
         }
     }
 
@@ -218,11 +218,11 @@ final class Takeover {
             return;
         }
         tailSource = Optional.empty();
-        rolledAt = scene.now();
+        rolledAt = state.now();
         for (JournalRecord.Write record : tail.records()) {
             for (Peer peer : keep) {
                 if (record.position().seq() > peer.acked()) {
-                    scene.send(peer, new MirrorRequest.Write(record));
+                    state.send(peer, new MirrorRequest.Write(record));
                 }
             }
         }
@@ -233,7 +233,7 @@ final class Takeover {
         if (phase != Phase.ROLLING) {
             return;
         }
-        rolledAt = scene.now();
+        rolledAt = state.now();
         long lowest = keep.stream().mapToLong(Peer::acked).min().orElse(end.seq());
         if (lowest == tailSentTo && lowest < end.seq()) {
             readTail();
@@ -245,7 +245,7 @@ final class Takeover {
     private void fenceSilentAgain() {
         if (phase == Phase.ROLLING && keep.size() > 1) {
             keep.stream()
-                    .filter(peer -> peer.silentFor(scene.now()) > scene.timing.stallLimit())
+                    .filter(peer -> peer.silentFor(state.now()) > state.timing.stallLimit())
                     .findFirst()
                     .ifPresent(this::broken);
         }
@@ -259,17 +259,17 @@ final class Takeover {
     private void leaveHungBehind() {
         if (phase != Phase.ROLLING
                 || keep.size() < 2
-                || scene.now() - rolledAt <= scene.timing.slowLimit()) {
+                || state.now() - rolledAt <= state.timing.slowLimit()) {
             return;
         }
         Peer laggard = keep.stream().min(Comparator.comparingLong(Peer::acked)).orElseThrow();
         Peer hung = tailSource.orElse(laggard);
-        hung.failed(scene.now());
+        hung.failed(state.now());
         broken(hung);
     }
 
     private boolean leavesSomebody() {
-        return keep.size() < scene.row().inSync().size();
+        return keep.size() < state.row().inSync().size();
     }
 
     /** A mirror has renewed its promise. */
@@ -283,18 +283,18 @@ final class Takeover {
                 || (leavesSomebody() && keep.stream().anyMatch(p -> !p.heardSince(decidedAt)))) {
             return;
         }
-        if (!scene.row().overridden()) {
+        if (!state.row().overridden()) {
             activate(end.seq() + 1);
             return;
         }
         phase = Phase.ADOPTING;
         lossy = true;
-        adoptions = keep.stream().map(p -> new Adoption(scene, p, end)).toList();
+        adoptions = keep.stream().map(p -> new Adoption(state, p, end)).toList();
         adoptions.forEach(Adoption::begin);
     }
 
     private void finishAdopting() {
-        boolean promisesOver = scene.now() - startedAt > scene.timing.term();
+        boolean promisesOver = state.now() - startedAt > state.timing.term();
         if (promisesOver && adoptions.stream().allMatch(Adoption::done)) {
             // What the mirror wrote of its own after it had left the extent's history is no part of
             // what it shares with the others, though it is what the extent holds from now on (H11).
@@ -302,7 +302,7 @@ final class Takeover {
             // as of any change, each as of another.
             activate(
                     adoptions.stream().allMatch(Adoption::complete)
-                            ? SharedHistory.lastShared(end, scene.row().history()) + 1
+                            ? SharedHistory.lastShared(end, state.row().history()) + 1
                             : 1);
         }
     }
@@ -310,16 +310,16 @@ final class Takeover {
     private void activate(long firstSeq) {
         phase = Phase.ACTIVATING;
         List<MirrorId> kept = keep.stream().map(Peer::mirror).toList();
-        for (Peer peer : scene.peers()) {
-            if (scene.member(peer) && !keep.contains(peer)) {
+        for (Peer peer : state.peers()) {
+            if (state.member(peer) && !keep.contains(peer)) {
                 leftBehind.put(peer.mirror(), whyLeft(peer));
             }
         }
-        scene.port.propose(
+        state.port.propose(
                 new Command.Activate(
-                        scene.extent(),
-                        scene.epoch,
-                        scene.row().setVersion(),
+                        state.extent(),
+                        state.epoch,
+                        state.row().setVersion(),
                         kept,
                         firstSeq,
                         lossy));

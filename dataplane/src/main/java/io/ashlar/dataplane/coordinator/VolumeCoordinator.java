@@ -105,10 +105,11 @@ public final class VolumeCoordinator {
                             layout.blocksOf(row.index(), volume.sizeBytes()),
                             volume.policy().key());
             List<Peer> peers = row.mirrors().stream().map(mirror -> peer(view, mirror)).toList();
-            Scene scene = new Scene(label, epoch, row, peers, volume.policy(), timing, port);
+            ExtentState state =
+                    new ExtentState(label, epoch, row, peers, volume.policy(), timing, port);
             ExtentCoordinator extent =
                     new ExtentCoordinator(
-                            scene, budget, origin, layout.firstOf(row.index()), this::resign);
+                            state, budget, origin, layout.firstOf(row.index()), this::resign);
             extents.add(extent);
             byExtent.put(row.id(), extent);
             row.mirrors().forEach(mirror -> byMirror.put(mirror, extent));

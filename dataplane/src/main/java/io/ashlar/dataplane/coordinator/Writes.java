@@ -44,7 +44,7 @@ final class Writes {
         void committed(JournalRecord.Write record);
     }
 
-    private final Scene scene;
+    private final ExtentState state;
     private final Listener listener;
     private final ArrayDeque<OpenWrite> open = new ArrayDeque<>();
     private final Map<Integer, PageLock> locks = new HashMap<>();
@@ -55,8 +55,8 @@ final class Writes {
     private long nextSeq = 1;
     private long committed;
 
-    Writes(Scene scene, Listener listener) {
-        this.scene = scene;
+    Writes(ExtentState state, Listener listener) {
+        this.state = state;
         this.listener = listener;
     }
 
@@ -92,7 +92,7 @@ final class Writes {
      * copied holds is the same before and after it.
      */
     Position snapshot(SnapshotId id, Reply<Done> reply) {
-        Position at = new Position(scene.epoch, nextSeq);
+        Position at = new Position(state.epoch, nextSeq);
         sequence(new Change.Snapshot(id), reply);
         return at;
     }
@@ -104,7 +104,7 @@ final class Writes {
             queued.add(asked);
             return true;
         }
-        Room.Verdict room = Room.verdict(scene.required(), Room.cost(change));
+        SpaceCheck.Verdict room = SpaceCheck.verdict(state.required(), SpaceCheck.cost(change));
         switch (room) {
             case THERE -> sequence(change, asked.reply());
             case NOT_YET -> {
@@ -113,12 +113,12 @@ final class Writes {
             }
             case NONE -> {}
         }
-        return room != Room.Verdict.NONE;
+        return room != SpaceCheck.Verdict.NONE;
     }
 
     private void refuse(Queued asked) {
         asked.reply()
-                .failed(ErrorCode.NO_SPACE, "a device of extent " + scene.extent() + " is full");
+                .failed(ErrorCode.NO_SPACE, "a device of extent " + state.extent() + " is full");
     }
 
     private boolean mustQueue(Change change) {
@@ -175,15 +175,15 @@ final class Writes {
 
     private void sequence(Change change, Reply<Done> reply) {
         JournalRecord.Write record =
-                new JournalRecord.Write(new Position(scene.epoch, nextSeq++), change, committed);
-        open.add(new OpenWrite(record, scene.now(), reply));
+                new JournalRecord.Write(new Position(state.epoch, nextSeq++), change, committed);
+        open.add(new OpenWrite(record, state.now(), reply));
         MirrorRequest.Write write = new MirrorRequest.Write(record);
-        long cost = Room.cost(change);
-        for (Peer peer : scene.peers()) {
+        long cost = SpaceCheck.cost(change);
+        for (Peer peer : state.peers()) {
             if (receives(peer, cost)) {
                 peer.onItsWay(peer.onItsWay() + cost);
                 if (peer.ready()) {
-                    scene.send(peer, write);
+                    state.send(peer, write);
                 }
             }
         }
@@ -195,10 +195,10 @@ final class Writes {
      * has room: what another mirror's clients write is no reason to fill it to the brim.
      */
     private boolean receives(Peer peer, long cost) {
-        if (scene.required(peer)) {
+        if (state.required(peer)) {
             return true;
         }
-        if (receiving.contains(peer) && !Room.fits(peer, cost)) {
+        if (receiving.contains(peer) && !SpaceCheck.fits(peer, cost)) {
             receiving.remove(peer);
         }
         return receiving.contains(peer);
@@ -220,9 +220,10 @@ final class Writes {
     /** A mirror has told its room anew: counts what is on its way there, if that matters. */
     void count(Peer peer) {
         long onItsWay = 0;
-        if (Room.scarce(peer)) {
+        if (SpaceCheck.scarce(peer)) {
             for (OpenWrite write : open) {
-                onItsWay += write.seq() > peer.acked() ? Room.cost(write.record().change()) : 0;
+                onItsWay +=
+                        write.seq() > peer.acked() ? SpaceCheck.cost(write.record().change()) : 0;
             }
         }
         peer.onItsWay(onItsWay);
@@ -232,7 +233,7 @@ final class Writes {
     void resend(Peer peer) {
         for (OpenWrite write : open) {
             if (write.seq() > peer.acked()) {
-                scene.send(peer, new MirrorRequest.Write(write.record()));
+                state.send(peer, new MirrorRequest.Write(write.record()));
             }
         }
     }
@@ -240,7 +241,7 @@ final class Writes {
     /** Commits and answers what every required mirror has; true if anything was. */
     boolean commit() {
         long everywhere = Long.MAX_VALUE;
-        for (Peer peer : scene.required()) {
+        for (Peer peer : state.required()) {
             everywhere = Math.min(everywhere, peer.acked());
         }
         boolean any = false;
@@ -270,7 +271,7 @@ final class Writes {
                 return write.sequencedAt();
             }
         }
-        return scene.now();
+        return state.now();
     }
 
     /** The highest seq of an open write that overlaps {@code range}; 0 if none does. */

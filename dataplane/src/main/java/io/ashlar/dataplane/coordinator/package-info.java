@@ -4,7 +4,7 @@
  * calls it with what arrived and carries out what it asks of its {@code CoordinatorPort}.
  *
  * <p>{@code VolumeCoordinator} cuts byte ranges into whole blocks of extents; an {@code
- * ExtentCoordinator} is the protocol of one extent, made of parts that share a {@code Scene}:
+ * ExtentCoordinator} is the protocol of one extent, made of parts that share a {@code ExtentState}:
  * {@code Takeover}, {@code Writes}, {@code Reads}, {@code Flushes}, {@code Membership} and one
  * {@code Resync} a returning mirror.
  */

@@ -54,7 +54,7 @@ public final class Forwarder {
     }
 
     /** Attaches through the session that there is; only if {@link #reaches}. */
-    public void open(VolumeId volume, Reply<Way> reply) {
+    public void open(VolumeId volume, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session == null) {
             reply.failed(ErrorCode.UNAVAILABLE, "volume " + volume + " is not reached from here");
@@ -64,7 +64,7 @@ public final class Forwarder {
     }
 
     /** Attaches through a session with this holder, begun if there is none; fails within 1 s. */
-    public void open(VolumeId volume, String name, ServerId holder, Reply<Way> reply) {
+    public void open(VolumeId volume, String name, ServerId holder, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session != null && !session.holder().equals(holder)) {
             session.end(ErrorCode.UNAVAILABLE, "volume '" + name + "' is now at " + holder);
@@ -81,7 +81,7 @@ public final class Forwarder {
      * Attaches through whatever session there is; else through one with this holder, which had the
      * volume when it was last heard of.
      */
-    public void rejoin(VolumeId volume, String name, ServerId holder, Reply<Way> reply) {
+    public void rejoin(VolumeId volume, String name, ServerId holder, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session == null) {
             begin(volume, name, holder, reply);
@@ -90,7 +90,7 @@ public final class Forwarder {
         }
     }
 
-    private void begin(VolumeId volume, String name, ServerId holder, Reply<Way> reply) {
+    private void begin(VolumeId volume, String name, ServerId holder, Reply<Route> reply) {
         lastNumber++;
         HolderSession begun =
                 new HolderSession(volume, name, holder, lastNumber, this, permits(holder));

@@ -42,7 +42,7 @@ final class HolderSession {
     private final long number;
     private final Forwarder forwarder;
     private final Permits permits;
-    private final List<Reply<Way>> waiting = new ArrayList<>();
+    private final List<Reply<Route>> waiting = new ArrayList<>();
     private final Set<ForwardedVolume> clients = new LinkedHashSet<>();
     private final Map<Long, Call> calls = new HashMap<>();
 
@@ -87,7 +87,7 @@ final class HolderSession {
         return state == State.OPEN;
     }
 
-    void attach(Reply<Way> reply) {
+    void attach(Reply<Route> reply) {
         if (state == State.OPEN) {
             reply.done(client());
         } else {
@@ -95,11 +95,11 @@ final class HolderSession {
         }
     }
 
-    private Way client() {
+    private Route client() {
         ExportInfo export = new ExportInfo(name, sizeBytes, Optional.of(volume));
         ForwardedVolume client = new ForwardedVolume(export, forwarder.loop(), this);
         clients.add(client);
-        return new Way(client, holder, epoch, losses, untold(), admission);
+        return new Route(client, holder, epoch, losses, untold(), admission);
     }
 
     /**
@@ -174,13 +174,13 @@ final class HolderSession {
             Future<?> _ =
                     forwarder.loop().schedule(this::late, Timing.LOSS_GRACE, TimeUnit.NANOSECONDS);
         }
-        List<Reply<Way>> ready = List.copyOf(waiting);
+        List<Reply<Route>> ready = List.copyOf(waiting);
         waiting.clear();
         // All count before any is told: who left meanwhile detaches at once, and were the session's
         // last, others would be given a way over a session that is over.
-        List<Way> ways = ready.stream().map(_ -> client()).toList();
-        for (int i = 0; i < ways.size(); i++) {
-            ready.get(i).done(ways.get(i));
+        List<Route> routes = ready.stream().map(_ -> client()).toList();
+        for (int i = 0; i < routes.size(); i++) {
+            ready.get(i).done(routes.get(i));
         }
     }
 
@@ -230,7 +230,7 @@ final class HolderSession {
         List<Call> open = List.copyOf(calls.values());
         calls.clear();
         open.forEach(permits::giveBack);
-        List<Reply<Way>> refused = List.copyOf(waiting);
+        List<Reply<Route>> refused = List.copyOf(waiting);
         waiting.clear();
         refused.forEach(reply -> reply.failed(code, why));
         List<ForwardedVolume> lost = List.copyOf(clients);

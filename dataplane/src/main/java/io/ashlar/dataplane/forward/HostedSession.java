@@ -32,12 +32,12 @@ final class HostedSession implements Arrivals.Called {
     private final VolumeId volume;
     private final long number;
     private final PeerLink<FromPeer> link;
-    private final Reception.Served served;
+    private final HostedSessions.Served served;
     private final Consumer<HostedSession> onEnd;
     private final List<Runnable> afterwards = new ArrayList<>();
     private final RollCall rollCall = new RollCall();
 
-    private Optional<Way> attached = Optional.empty();
+    private Optional<Route> attached = Optional.empty();
     private boolean begun;
     private boolean attaching;
     private boolean over;
@@ -55,7 +55,7 @@ final class HostedSession implements Arrivals.Called {
             VolumeId volume,
             long number,
             PeerLink<FromPeer> link,
-            Reception.Served served,
+            HostedSessions.Served served,
             Consumer<HostedSession> onEnd) {
         this.volume = volume;
         this.number = number;
@@ -88,7 +88,7 @@ final class HostedSession implements Arrivals.Called {
                 volume,
                 new Reply<>() {
                     @Override
-                    public void done(Way opened) {
+                    public void done(Route opened) {
                         attaching = false;
                         attached(opened);
                     }
@@ -102,7 +102,7 @@ final class HostedSession implements Arrivals.Called {
                 });
     }
 
-    private void attached(Way opened) {
+    private void attached(Route opened) {
         if (over) {
             opened.volume().detach();
             finishIfQuiet();
@@ -160,7 +160,7 @@ final class HostedSession implements Arrivals.Called {
             return;
         }
         finished = true;
-        Optional<Way> was = attached;
+        Optional<Route> was = attached;
         attached = Optional.empty();
         was.ifPresent(opened -> opened.volume().detach());
         onEnd.accept(this);

@@ -7,7 +7,7 @@
  * next is opened only when nothing of the earlier ones can take effect any more, so a request that
  * is sent again in a newer session never overtakes its older self (H17). The forwarding side is
  * {@link io.ashlar.dataplane.forward.Forwarder}, the holder's {@link
- * io.ashlar.dataplane.forward.Reception}; both live on the volume's shard.
+ * io.ashlar.dataplane.forward.HostedSessions}; both live on the volume's shard.
  */
 @NullMarked
 package io.ashlar.dataplane.forward;

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TextFile;
+import io.ashlar.dataplane.nbd.protocol.Access;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.nbd.protocol.Access;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.dataplane.nbd.protocol.Access;
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.metrics.Latency;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.HashMap;

@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.nbd.protocol.NbdError;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import io.ashlar.dataplane.volume.Reply;
 
 /**

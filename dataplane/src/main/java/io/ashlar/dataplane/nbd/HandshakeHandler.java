@@ -2,6 +2,13 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.dataplane.nbd.protocol.Access;
+import io.ashlar.dataplane.nbd.protocol.Handshake;
+import io.ashlar.dataplane.nbd.protocol.HandshakeEffect;
+import io.ashlar.dataplane.nbd.protocol.HandshakeInput;
+import io.ashlar.dataplane.nbd.protocol.HandshakeReader;
+import io.ashlar.dataplane.nbd.protocol.Session;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.buffer.ByteBuf;

@@ -1,5 +1,9 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+import io.ashlar.dataplane.nbd.protocol.RequestReader;
 import io.netty.buffer.ByteBuf;
 
 /**

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.nbd.protocol.ExportReply;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;

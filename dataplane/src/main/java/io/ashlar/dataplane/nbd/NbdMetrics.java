@@ -5,6 +5,8 @@ import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
 import java.util.Map;

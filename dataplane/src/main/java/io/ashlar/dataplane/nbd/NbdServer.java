@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.loop.Transport;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.VolumeDirectory;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -1,5 +1,9 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Replies;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+
 /**
  * The chunks that answer a read: data, and holes where they are worth a chunk of their own. All
  * data are at hand, so the last content chunk ends the reply.

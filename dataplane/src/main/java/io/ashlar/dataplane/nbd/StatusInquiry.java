@@ -1,6 +1,10 @@
 package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.nbd.protocol.ContextRequest;
+import io.ashlar.dataplane.nbd.protocol.ContextStatus;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Reply;

@@ -1,5 +1,17 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.ContextStatus;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.ExportReply;
+import io.ashlar.dataplane.nbd.protocol.NbdError;
+import io.ashlar.dataplane.nbd.protocol.Refusal;
+import io.ashlar.dataplane.nbd.protocol.Replies;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+import io.ashlar.dataplane.nbd.protocol.RequestReader;
+import io.ashlar.dataplane.nbd.protocol.RequestRules;
+import io.ashlar.dataplane.nbd.protocol.Session;
+import io.ashlar.dataplane.nbd.protocol.StatusPayload;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.netty.buffer.ByteBuf;
 import java.util.List;

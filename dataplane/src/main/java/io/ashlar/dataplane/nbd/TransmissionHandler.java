@@ -2,6 +2,7 @@ package io.ashlar.dataplane.nbd;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.loop.Wakefulness;
+import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

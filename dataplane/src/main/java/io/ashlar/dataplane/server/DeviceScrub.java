@@ -44,7 +44,7 @@ final class DeviceScrub {
     private final ScrubFile file;
     private final long bytesAStep;
     private final long pauseMillis;
-    private final Tidings tidings;
+    private final ScrubReports reports;
     private final ScrubMetrics metrics;
     private final LinkedHashSet<Place> known = new LinkedHashSet<>();
     private Progress progress;
@@ -65,13 +65,13 @@ final class DeviceScrub {
             LogStore store,
             ScrubFile file,
             ServerConfig.Scrub pace,
-            Tidings tidings,
+            ScrubReports reports,
             ScrubMetrics metrics) {
         this.store = store;
         this.file = file;
         this.bytesAStep = Math.max(1, pace.bytesPerSecond() * STEP.toMillis() / 1000);
         this.pauseMillis = pace.pause().toMillis();
-        this.tidings = tidings;
+        this.reports = reports;
         this.metrics = metrics;
         this.progress = file.read(System.currentTimeMillis());
         metrics.lastRound(progress.ended());
@@ -148,7 +148,7 @@ final class DeviceScrub {
         return switch (ask(place.mirror, new StoreRequest.Verify(place.page))) {
             case StoreAnswer.Verified(long bytes) -> verdict(bytes, 0);
             case StoreAnswer.Corrupt found -> {
-                tidings.bad(place.mirror, place.volume, found);
+                reports.bad(place.mirror, place.volume, found);
                 yield verdict(PAGE_BYTES, found.bad().length);
             }
             default -> verdict(0, 0); // dropped, or the device failed

@@ -34,7 +34,7 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
                                     shard.execute(() -> shard.mirrors().received(link, to)));
             case ToHolder to -> {
                 Shard shard = placements.of(to.volume());
-                shard.execute(() -> shard.reception().received(link, to));
+                shard.execute(() -> shard.hostedSessions().received(link, to));
             }
         }
     }
@@ -44,7 +44,7 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
         for (Shard shard : shards) {
             shard.execute(() -> {
                 shard.mirrors().closed(link);
-                shard.reception().closed(link);
+                shard.hostedSessions().closed(link);
             });
         }
     }

@@ -4,7 +4,7 @@ import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.dataplane.nbd.AccessRules;
-import io.ashlar.dataplane.nbd.TlsMode;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

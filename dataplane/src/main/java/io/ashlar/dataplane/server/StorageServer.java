@@ -12,7 +12,7 @@ import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.nbd.NbdLimits;
 import io.ashlar.dataplane.nbd.NbdListener;
 import io.ashlar.dataplane.nbd.NbdServer;
-import io.ashlar.dataplane.nbd.TlsMode;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.net.Endpoint;
 import io.ashlar.dataplane.net.LinkConfig;
 import io.ashlar.dataplane.net.LinkHandler;
@@ -195,11 +195,11 @@ public final class StorageServer implements AutoCloseable {
         chores.every(DROP_UNPLACED, "drop", upkeep::dropUnplaced);
         chores.every(REPORT_DEVICES, "devices", upkeep::reportFailedDevices);
         chores.every(READ_METRICS, "metrics", shown::look);
-        Tidings tidings = new Tidings(client, placements);
+        ScrubReports reports = new ScrubReports(client, placements);
         Consumer<LogStore> watch =
                 store -> {
                     Path directory = devices.directory(store);
-                    shown.add(scrub(config.scrub(), store, directory, tidings, metrics, chores));
+                    shown.add(scrub(config.scrub(), store, directory, reports, metrics, chores));
                 };
         devices.stores().forEach(watch);
         LateDevices late =
@@ -271,13 +271,13 @@ public final class StorageServer implements AutoCloseable {
             ServerConfig.Scrub pace,
             LogStore store,
             Path directory,
-            Tidings tidings,
+            ScrubReports reports,
             Metrics metrics,
             Chores chores) {
         ScrubMetrics counted = new ScrubMetrics(metrics.registry());
         if (pace.bytesPerSecond() > 0) {
             DeviceScrub scrub =
-                    new DeviceScrub(store, new ScrubFile(directory), pace, tidings, counted);
+                    new DeviceScrub(store, new ScrubFile(directory), pace, reports, counted);
             chores.every(DeviceScrub.STEP, "scrub-" + store.device(), scrub::step);
         }
         return new DeviceWatch(store, directory, counted);

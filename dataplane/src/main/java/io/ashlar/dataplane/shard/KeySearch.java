@@ -2,7 +2,7 @@ package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
@@ -23,12 +23,12 @@ final class KeySearch {
     private final Shard shard;
     private final VolumeHost host;
     private final Queue<ServerId> others = new ArrayDeque<>();
-    private final Reply<Way> reply;
+    private final Reply<Route> reply;
     private ErrorCode code = ErrorCode.LOCKED;
     private String message;
 
     /** {@code message} says what is missing here; it is the answer if it is missing everywhere. */
-    KeySearch(Shard shard, VolumeHost host, String message, Reply<Way> reply) {
+    KeySearch(Shard shard, VolumeHost host, String message, Reply<Route> reply) {
         this.shard = shard;
         this.host = host;
         this.message = message;
@@ -74,8 +74,8 @@ final class KeySearch {
                         other,
                         new Reply<>() {
                             @Override
-                            public void done(Way way) {
-                                reply.done(way);
+                            public void done(Route route) {
+                                reply.done(route);
                             }
 
                             @Override

@@ -5,10 +5,10 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.Redundancy;
+import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.forward.Forwarder;
-import io.ashlar.dataplane.forward.Reception;
-import io.ashlar.dataplane.forward.SteadyVolume;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.HostedSessions;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.ToHolder;
@@ -43,7 +43,7 @@ public final class Shard implements AutoCloseable {
     private final MirrorHost mirrors;
     private final Links links;
     private final Forwarder forwarder;
-    private final Reception reception;
+    private final HostedSessions hostedSessions;
     private final SnapshotReaders readers;
     private final OpenSnapshots snapshots;
     private Optional<Placements> beside = Optional.empty();
@@ -74,7 +74,7 @@ public final class Shard implements AutoCloseable {
         this.mirrors = new MirrorHost(this, local, devices);
         this.links = new Links(this, index, peers);
         this.forwarder = new Forwarder(loop, new ForwardWire());
-        this.reception = new Reception(new Hosts());
+        this.hostedSessions = new HostedSessions(new Hosts());
         this.readers = new SnapshotReaders(this);
         this.snapshots = new OpenSnapshots(this);
     }
@@ -132,8 +132,8 @@ public final class Shard implements AutoCloseable {
     }
 
     /** What other servers forward to this shard. */
-    public Reception reception() {
-        return reception;
+    public HostedSessions hostedSessions() {
+        return hostedSessions;
     }
 
     /** Whether {@link #attach} would need nothing of the metadata group (P9). */
@@ -155,13 +155,13 @@ public final class Shard implements AutoCloseable {
                 Optional.empty(),
                 new Reply<>() {
                     @Override
-                    public void done(Way way) {
+                    public void done(Route route) {
                         settle(
-                                new SteadyVolume(
+                                new FailoverVolume(
                                         loop,
                                         (lost, next) -> approach(host, publication, lost, next),
-                                        host.debt(),
-                                        way),
+                                        host.unflushedWrites(),
+                                        route),
                                 reply);
                     }
 
@@ -173,7 +173,7 @@ public final class Shard implements AutoCloseable {
     }
 
     /** The client begins when nothing older of it can land on what it writes. */
-    private static void settle(SteadyVolume volume, Reply<AttachedVolume> reply) {
+    private static void settle(FailoverVolume volume, Reply<AttachedVolume> reply) {
         volume.arrive(
                 new Reply<>() {
                     @Override
@@ -198,8 +198,9 @@ public final class Shard implements AutoCloseable {
         return snapshots.open(view, snapshot);
     }
 
-    private void approach(VolumeHost host, long publication, Optional<Way> lost, Reply<Way> reply) {
-        new Approach(this, host, publication, reply).begin(lost);
+    private void approach(
+            VolumeHost host, long publication, Optional<Route> lost, Reply<Route> reply) {
+        new RouteSearch(this, host, publication, reply).begin(lost);
     }
 
     /** Whether a way over this server may have ended for want of a link only. */
@@ -208,10 +209,10 @@ public final class Shard implements AutoCloseable {
     }
 
     /** What other servers may open: volumes that are served here. */
-    private final class Hosts implements Reception.Served {
+    private final class Hosts implements HostedSessions.Served {
 
         @Override
-        public void attach(VolumeId volume, Reply<Way> reply) {
+        public void attach(VolumeId volume, Reply<Route> reply) {
             // One that was never seen here is taken over like any other: a handover comes this way.
             volumes.computeIfAbsent(volume, id -> new VolumeHost(id, id.toString(), Shard.this))
                     .attach(reply);

@@ -11,8 +11,8 @@ import io.ashlar.dataplane.coordinator.CopyBudget;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.Redundancy;
 import io.ashlar.dataplane.coordinator.VolumeCoordinator;
-import io.ashlar.dataplane.forward.Debt;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.forward.UnflushedWrites;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.Admission;
@@ -55,8 +55,8 @@ public final class VolumeHost {
     private String name;
     private final Shard shard;
     private final Set<Attachment> attachments = new LinkedHashSet<>();
-    private final Debt debt = new Debt();
-    private final List<Reply<Way>> waiting = new ArrayList<>();
+    private final UnflushedWrites unflushedWrites = new UnflushedWrites();
+    private final List<Reply<Route>> waiting = new ArrayList<>();
     private final CareBackoff careBackoff = new CareBackoff();
     private boolean caring;
 
@@ -79,8 +79,8 @@ public final class VolumeHost {
     }
 
     /** What this server's clients of the volume have been acknowledged and not flushed. */
-    Debt debt() {
-        return debt;
+    UnflushedWrites unflushedWrites() {
+        return unflushedWrites;
     }
 
     VolumeId id() {
@@ -95,14 +95,14 @@ public final class VolumeHost {
      * Opens the volume for a client, taking it over if its lease can be had at once; else fails
      * with {@code HELD}.
      */
-    public void attach(Reply<Way> reply) {
+    public void attach(Reply<Route> reply) {
         neededAt = System.nanoTime();
         caring = false;
         Service now = service;
         if (deleted) {
             reply.failed(ErrorCode.NOT_FOUND, "volume '" + name + "' was deleted");
         } else if (now != null && serving()) {
-            reply.done(way(now));
+            reply.done(route(now));
         } else {
             waiting.add(reply);
             acquire();
@@ -137,16 +137,16 @@ public final class VolumeHost {
         }
     }
 
-    private Way way(Service now) {
+    private Route route(Service now) {
         Attachment attachment = new Attachment(now.info, shard.loop(), now.bytes, this, now.limit);
         attachments.add(attachment);
-        return new Way(
+        return new Route(
                 attachment, shard.local().server(), usedEpoch, losses(), untold(), now.admission);
     }
 
     /** A client is new here; {@code settled} runs when nothing older of it is under way. */
     void arrived(Runnable settled) {
-        shard.reception().arrived(id, settled);
+        shard.hostedSessions().arrived(id, settled);
     }
 
     void callRoll() {
@@ -181,7 +181,7 @@ public final class VolumeHost {
     }
 
     private void fail(ErrorCode code, String message) {
-        List<Reply<Way>> failed = List.copyOf(waiting);
+        List<Reply<Route>> failed = List.copyOf(waiting);
         waiting.clear();
         failed.forEach(reply -> reply.failed(code, message));
     }
@@ -463,12 +463,12 @@ public final class VolumeHost {
     }
 
     /** With the session open, clients find it; without clients it is left again. */
-    private static Reply<Way> thenLeave(Runnable settled) {
+    private static Reply<Route> thenLeave(Runnable settled) {
         return new Reply<>() {
             @Override
-            public void done(Way way) {
+            public void done(Route route) {
                 settled.run();
-                way.volume().detach();
+                route.volume().detach();
             }
 
             @Override
@@ -558,9 +558,9 @@ public final class VolumeHost {
             now.serving = true;
             LOG.info("volume {}: serving under epoch {}", name, usedEpoch);
             refuseIfDeleted();
-            List<Reply<Way>> ready = List.copyOf(waiting);
+            List<Reply<Route>> ready = List.copyOf(waiting);
             waiting.clear();
-            ready.forEach(reply -> reply.done(way(now)));
+            ready.forEach(reply -> reply.done(route(now)));
         }
 
         @Override

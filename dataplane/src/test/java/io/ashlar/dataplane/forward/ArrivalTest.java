@@ -19,13 +19,13 @@ class ArrivalTest {
     private final List<String> settled = new ArrayList<>();
 
     private AttachedVolume attached() {
-        Pair.Got<Way> got = pair.open();
+        Pair.Got<Route> got = pair.open();
         pair.settle();
         return got.result.orElseThrow().volume();
     }
 
     private void arrives(String client) {
-        pair.reception.arrived(Pair.VOLUME, () -> settled.add(client));
+        pair.hostedSessions.arrived(Pair.VOLUME, () -> settled.add(client));
     }
 
     @Test
@@ -62,7 +62,7 @@ class ArrivalTest {
         arrives("client");
         pair.settle();
         assertEquals(List.of("client"), settled);
-        assertEquals(0, pair.reception.sessions());
+        assertEquals(0, pair.hostedSessions.sessions());
     }
 
     @Test
@@ -85,7 +85,7 @@ class ArrivalTest {
     void aServerWhoseLinkIsGoneIsNotWaitedFor() {
         before.write(0, new byte[] {1}, false, new Pair.Got<>());
         arrives("client");
-        pair.reception.closed(link);
+        pair.hostedSessions.closed(link);
         assertEquals(List.of("client"), settled);
         link.deliverToHolder();
         assertEquals(List.of(), pair.lastAttachment().executed);
@@ -134,6 +134,6 @@ class ArrivalTest {
         pair.open();
         pair.passTime(1001);
         pair.settle();
-        assertEquals(0, pair.reception.sessions());
+        assertEquals(0, pair.hostedSessions.sessions());
     }
 }

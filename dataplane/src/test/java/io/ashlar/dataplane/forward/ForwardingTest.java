@@ -30,7 +30,7 @@ class ForwardingTest {
     private final Pair pair = new Pair();
 
     private AttachedVolume attached() {
-        Pair.Got<Way> got = pair.open();
+        Pair.Got<Route> got = pair.open();
         pair.settle();
         return got.result.orElseThrow().volume();
     }
@@ -152,21 +152,21 @@ class ForwardingTest {
         Pair.Link link = pair.linkUp();
         attached();
         for (int i = 0; i <= Limits.REQUESTS; i++) {
-            pair.reception.received(
+            pair.hostedSessions.received(
                     link, new ToHolder(Pair.VOLUME, pair.epoch, 1, new ForwardRequest.Flush(i)));
         }
         assertEquals(Limits.REQUESTS, pair.lastAttachment().executed.size());
         assertFalse(pair.lastAttachment().detached);
         pair.lastAttachment().answerAll();
         assertTrue(pair.lastAttachment().detached);
-        assertEquals(0, pair.reception.sessions());
+        assertEquals(0, pair.hostedSessions.sessions());
     }
 
     @Test
     void aRequestBeyondTheEndIsRefused() {
         Pair.Link link = pair.linkUp();
         AttachedVolume volume = attached();
-        pair.reception.received(
+        pair.hostedSessions.received(
                 link,
                 new ToHolder(
                         Pair.VOLUME,
@@ -192,7 +192,7 @@ class ForwardingTest {
         pair.linkDownHere();
 
         Pair.Link second = pair.linkUp();
-        Pair.Got<Way> again = pair.open();
+        Pair.Got<Route> again = pair.open();
         second.deliverToHolder();
         second.deliverFromHolder();
         assertEquals(0, again.answers);
@@ -219,7 +219,7 @@ class ForwardingTest {
 
         first.deliverToHolder();
         assertEquals(2, pair.content[0]);
-        pair.reception.closed(first);
+        pair.hostedSessions.closed(first);
         after.write(1, new byte[] {3}, false, new Pair.Got<>());
         pair.settle();
         assertEquals(3, pair.content[1]);
@@ -245,12 +245,12 @@ class ForwardingTest {
         pair.attachLater = true;
         pair.linkUp();
         for (int i = 0; i < 3; i++) {
-            Pair.Got<Way> got = pair.open();
+            Pair.Got<Route> got = pair.open();
             pair.settle();
             pair.passTime(1001);
             assertEquals(Optional.of(ErrorCode.UNAVAILABLE), got.failure);
         }
-        Pair.Got<Way> last = pair.open();
+        Pair.Got<Route> last = pair.open();
         pair.settle();
         pair.attachLater = false;
         assertEquals(1, pair.attaching.size());
@@ -290,7 +290,7 @@ class ForwardingTest {
     void aRequestOfAnotherEpochIsDiscarded() {
         Pair.Link link = pair.linkUp();
         attached();
-        pair.reception.received(
+        pair.hostedSessions.received(
                 link,
                 new ToHolder(
                         Pair.VOLUME,
@@ -305,7 +305,7 @@ class ForwardingTest {
         pair.linkUp();
         AttachedVolume one = attached();
         assertTrue(pair.forwarder.reaches(Pair.VOLUME));
-        Pair.Got<Way> other = new Pair.Got<>();
+        Pair.Got<Route> other = new Pair.Got<>();
         pair.forwarder.open(Pair.VOLUME, other);
         assertEquals(1, pair.attachments.size());
         one.detach();
@@ -314,7 +314,7 @@ class ForwardingTest {
         other.result.orElseThrow().volume().detach();
         pair.settle();
         assertTrue(pair.lastAttachment().detached);
-        assertEquals(0, pair.reception.sessions());
+        assertEquals(0, pair.hostedSessions.sessions());
         assertFalse(pair.forwarder.reaches(Pair.VOLUME));
     }
 
@@ -327,8 +327,8 @@ class ForwardingTest {
                 Pair.HOLDER,
                 new Reply<>() {
                     @Override
-                    public void done(Way way) {
-                        way.volume().detach();
+                    public void done(Route route) {
+                        route.volume().detach();
                     }
 
                     @Override
@@ -349,11 +349,11 @@ class ForwardingTest {
         AttachedVolume volume = attached();
         volume.flush(new Pair.Got<>());
         link.deliverToHolder();
-        pair.reception.closed(link);
+        pair.hostedSessions.closed(link);
         assertFalse(pair.lastAttachment().detached);
         pair.lastAttachment().answerAll();
         assertTrue(pair.lastAttachment().detached);
-        assertEquals(0, pair.reception.sessions());
+        assertEquals(0, pair.hostedSessions.sessions());
     }
 
     @Test
@@ -361,11 +361,11 @@ class ForwardingTest {
         pair.linkUp();
         pair.untold = true;
         for (int client = 0; client < 2; client++) {
-            Pair.Got<Way> got = pair.open();
+            Pair.Got<Route> got = pair.open();
             pair.settle();
             assertTrue(got.result.orElseThrow().untold());
         }
-        assertEquals(1, pair.reception.sessions());
+        assertEquals(1, pair.hostedSessions.sessions());
     }
 
     @Test
@@ -384,7 +384,7 @@ class ForwardingTest {
     }
 
     private AttachedVolume openedUntold(boolean untold) {
-        Pair.Got<Way> got = pair.open();
+        Pair.Got<Route> got = pair.open();
         pair.settle();
         assertEquals(untold, got.result.orElseThrow().untold());
         return got.result.orElseThrow().volume();
@@ -394,17 +394,17 @@ class ForwardingTest {
     void aRefusalReachesTheClient() {
         pair.attachLater = true;
         pair.linkUp();
-        Pair.Got<Way> got = pair.open();
+        Pair.Got<Route> got = pair.open();
         pair.settle();
         pair.attaching.getFirst().failed(ErrorCode.HELD, "elsewhere");
         pair.settle();
         assertEquals(Optional.of(ErrorCode.HELD), got.failure);
-        assertEquals(0, pair.reception.sessions());
+        assertEquals(0, pair.hostedSessions.sessions());
     }
 
     @Test
     void aHolderThatCannotBeReachedFailsInTime() {
-        Pair.Got<Way> got = pair.open();
+        Pair.Got<Route> got = pair.open();
         pair.passTime(1001);
         assertEquals(Optional.of(ErrorCode.UNAVAILABLE), got.failure);
         pair.forwarder.open(new VolumeId(8), got);

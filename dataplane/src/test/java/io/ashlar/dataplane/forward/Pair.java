@@ -84,7 +84,8 @@ final class Pair {
 
         void deliverOneToHolder() {
             if (!toHolder.isEmpty()) {
-                reception.received(this, (ToHolder) WireCodec.decodeRequest(toHolder.remove()));
+                hostedSessions.received(
+                        this, (ToHolder) WireCodec.decodeRequest(toHolder.remove()));
             }
         }
 
@@ -99,9 +100,9 @@ final class Pair {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     final EventLoop loop = channel.eventLoop();
     final Forwarder forwarder = new Forwarder(loop, new Wire());
-    final Reception reception = new Reception(new Holder());
+    final HostedSessions hostedSessions = new HostedSessions(new Holder());
     final List<ManualVolume> attachments = new ArrayList<>();
-    final List<Reply<Way>> attaching = new ArrayList<>();
+    final List<Reply<Route>> attaching = new ArrayList<>();
     final byte[] content = new byte[8 << 20];
     Optional<Link> up = Optional.empty();
     boolean attachLater;
@@ -111,10 +112,10 @@ final class Pair {
     boolean callsRoll = true;
     int looks;
 
-    private final class Holder implements Reception.Served {
+    private final class Holder implements HostedSessions.Served {
 
         @Override
-        public void attach(VolumeId volume, Reply<Way> reply) {
+        public void attach(VolumeId volume, Reply<Route> reply) {
             if (attachLater) {
                 attaching.add(reply);
             } else {
@@ -128,11 +129,11 @@ final class Pair {
         }
     }
 
-    void serve(Reply<Way> reply) {
+    void serve(Reply<Route> reply) {
         ManualVolume volume = new ManualVolume(loop, content);
-        volume.onArrival = settled -> reception.arrived(VOLUME, settled);
+        volume.onArrival = settled -> hostedSessions.arrived(VOLUME, settled);
         attachments.add(volume);
-        reply.done(new Way(volume, HOLDER, epoch, losses, untold));
+        reply.done(new Route(volume, HOLDER, epoch, losses, untold));
     }
 
     private final class Wire implements Forwarder.Wire {
@@ -190,8 +191,8 @@ final class Pair {
         channel.runScheduledPendingTasks();
     }
 
-    Got<Way> open() {
-        Got<Way> got = new Got<>();
+    Got<Route> open() {
+        Got<Route> got = new Got<>();
         forwarder.open(VOLUME, "v", HOLDER, got);
         return got;
     }

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.fuzz;
 
-import io.ashlar.dataplane.nbd.HandshakeFuzz;
 import io.ashlar.dataplane.nbd.TransmissionFuzz;
+import io.ashlar.dataplane.nbd.protocol.HandshakeFuzz;
 import io.ashlar.dataplane.net.wire.WireFuzz;
 import java.util.List;
 

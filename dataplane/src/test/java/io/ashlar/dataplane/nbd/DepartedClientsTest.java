@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import io.netty.channel.EventLoop;
 import java.net.SocketException;
 import java.net.StandardProtocolFamily;
@@ -85,7 +89,7 @@ class DepartedClientsTest {
             try (var _ = new Sleep(volume.loop())) {
                 int write = Command.WRITE.number();
                 byte[] header = RawClient.header(Dialect.SIMPLE, 0, write, 1, 0, OLD.length);
-                client.write(ByteBuffer.wrap(HandshakeTest.concat(header, OLD)));
+                client.write(ByteBuffer.wrap(Dialogue.concat(header, OLD)));
                 client.close();
             }
             Await.until(() -> volume.steering().attachments.get() == 0);

@@ -4,6 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
+import io.ashlar.dataplane.nbd.protocol.OptionReply;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
@@ -47,7 +52,7 @@ class HalfClosedHandshakeTest {
     /** Says this and no more, and is answered when the server knows that. */
     private RawClient client(byte[]... said) throws Exception {
         RawClient client = RawClient.connect(server.address());
-        client.send(HandshakeTest.concat(new byte[] {0, 0, 0, 3}, HandshakeTest.concat(said)));
+        client.send(Dialogue.concat(new byte[] {0, 0, 0, 3}, Dialogue.concat(said)));
         client.socket.shutdownOutput();
         Runnable answer = answers.take();
         client.socket.setSoTimeout(300);

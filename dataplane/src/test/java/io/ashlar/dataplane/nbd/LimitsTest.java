@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
+import io.ashlar.dataplane.nbd.protocol.OptionReply;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;

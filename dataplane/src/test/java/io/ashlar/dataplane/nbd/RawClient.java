@@ -1,5 +1,12 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
+import io.ashlar.dataplane.nbd.protocol.OptionReply;
+import io.ashlar.dataplane.nbd.protocol.Replies;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -139,7 +146,7 @@ final class RawClient implements AutoCloseable {
     void write(int flags, long cookie, long offset, byte[] data) throws IOException {
         int all = dialect == Dialect.EXTENDED ? flags | Command.PAYLOAD_LEN : flags;
         send(
-                HandshakeTest.concat(
+                Dialogue.concat(
                         header(dialect, all, Command.WRITE.number(), cookie, offset, data.length),
                         data));
     }
@@ -152,7 +159,7 @@ final class RawClient implements AutoCloseable {
             long cookie = in.readLong();
             boolean fine = ByteBuffer.wrap(error).getInt() == 0;
             byte[] payload = fine ? in.readNBytes(data) : new byte[0];
-            return new Chunk(Replies.DONE, SIMPLE, cookie, HandshakeTest.concat(error, payload));
+            return new Chunk(Replies.DONE, SIMPLE, cookie, Dialogue.concat(error, payload));
         }
         int expected = dialect == Dialect.EXTENDED ? Magic.EXTENDED_REPLY : Magic.STRUCTURED_REPLY;
         if (magic != expected) {

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nbd;
 import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.loop.Transport;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetAddress;

@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.nbd.protocol.Access;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
+import io.ashlar.dataplane.nbd.protocol.OptionReply;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -145,7 +151,7 @@ class TlsTest {
         try (TestServer server = open(TlsMode.OPTIONAL);
                 RawClient client = RawClient.connect(server.address())) {
             client.send(
-                    HandshakeTest.concat(
+                    Dialogue.concat(
                             new byte[] {0, 0, 0, 3},
                             Dialogue.optionBytes(OptionCode.STARTTLS, new byte[0]),
                             Dialogue.optionBytes(OptionCode.LIST, new byte[0])));

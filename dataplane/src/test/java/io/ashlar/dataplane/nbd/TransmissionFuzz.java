@@ -4,6 +4,17 @@ import com.codahale.metrics.Counter;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.fuzz.Coverage;
 import io.ashlar.dataplane.fuzz.FuzzTarget;
+import io.ashlar.dataplane.nbd.protocol.Access;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.ContextRequest;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.ExportReply;
+import io.ashlar.dataplane.nbd.protocol.Magic;
+import io.ashlar.dataplane.nbd.protocol.Replies;
+import io.ashlar.dataplane.nbd.protocol.RequestHeader;
+import io.ashlar.dataplane.nbd.protocol.RequestReader;
+import io.ashlar.dataplane.nbd.protocol.Session;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -29,7 +40,7 @@ public final class TransmissionFuzz implements FuzzTarget {
         for (Dialect dialect : DIALECTS) {
             for (int choice : new int[] {0, 4, 8, 12}) {
                 seeds.add(
-                        HandshakeTest.concat(
+                        Dialogue.concat(
                                 new byte[] {
                                     (byte) (choice | DIALECTS.indexOf(dialect)), (byte) choice
                                 },
@@ -49,18 +60,16 @@ public final class TransmissionFuzz implements FuzzTarget {
             if (type != Command.DISC.number()) {
                 int flags = write ? payload : 0;
                 byte[] head = RawClient.header(dialect, flags, type, type, 0, length);
-                all = HandshakeTest.concat(all, head, new byte[write ? 16 : 0]);
+                all = Dialogue.concat(all, head, new byte[write ? 16 : 0]);
             }
         }
         if (extended) {
             byte[] status = new byte[12];
             status[6] = 1;
             status[11] = Session.ALLOCATION;
-            all =
-                    HandshakeTest.concat(
-                            all, RawClient.header(dialect, payload, 7, 9, 0, 12), status);
+            all = Dialogue.concat(all, RawClient.header(dialect, payload, 7, 9, 0, 12), status);
         }
-        return HandshakeTest.concat(all, RawClient.header(dialect, 0, 2, 0, 0, 0));
+        return Dialogue.concat(all, RawClient.header(dialect, 0, 2, 0, 0, 0));
     }
 
     @Override

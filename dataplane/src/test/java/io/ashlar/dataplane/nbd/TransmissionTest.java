@@ -6,6 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.nbd.protocol.Access;
+import io.ashlar.dataplane.nbd.protocol.Command;
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import io.ashlar.dataplane.nbd.protocol.Dialogue;
+import io.ashlar.dataplane.nbd.protocol.NbdError;
+import io.ashlar.dataplane.nbd.protocol.OptionCode;
+import io.ashlar.dataplane.nbd.protocol.Replies;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -353,7 +360,7 @@ class TransmissionTest {
     void readsRequestsThatCameWithTheLastOption() throws IOException {
         try (RawClient client = RawClient.connect(server.address())) {
             client.send(
-                    HandshakeTest.concat(
+                    Dialogue.concat(
                             ByteBuffer.allocate(4).putInt(3).array(),
                             Dialogue.optionBytes(OptionCode.EXPORT_NAME, RawClient.ascii("vol")),
                             RawClient.header(Dialect.SIMPLE, 0, 0, 11, 0, 16)));

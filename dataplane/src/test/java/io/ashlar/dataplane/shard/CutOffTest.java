@@ -15,7 +15,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.Note;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToPeer;
@@ -134,12 +134,12 @@ final class CutOffTest implements ControlPlane {
     }
 
     /** What became of an attempt to attach. */
-    private static final class Outcome implements Reply<Way> {
+    private static final class Outcome implements Reply<Route> {
 
         private final List<ErrorCode> failures = new ArrayList<>();
 
         @Override
-        public void done(Way way) {
+        public void done(Route route) {
             throw new AssertionError("served without a mirror");
         }
 

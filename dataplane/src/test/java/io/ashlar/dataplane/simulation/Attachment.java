@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.dataplane.forward.Reception;
+import io.ashlar.dataplane.forward.HostedSessions;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
@@ -113,7 +113,7 @@ final class Attachment implements AttachedVolume {
     @Override
     public void arrive(Reply<Done> reply) {
         if (!held) {
-            Reception at = tenure.life().frontEnd().reception();
+            HostedSessions at = tenure.life().frontEnd().hostedSessions();
             at.arrived(tenure.volume().id(), () -> tenure.bytes().settle(reply));
         }
     }

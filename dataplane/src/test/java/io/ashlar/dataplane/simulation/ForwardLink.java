@@ -28,7 +28,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
                         forwarder.life(),
                         broke,
                         holder.life(),
-                        () -> holder.reception().closed(this));
+                        () -> holder.hostedSessions().closed(this));
     }
 
     /** The forwarding process asks. */

@@ -2,10 +2,10 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.forward.Debt;
 import io.ashlar.dataplane.forward.Forwarder;
-import io.ashlar.dataplane.forward.Reception;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.HostedSessions;
+import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.forward.UnflushedWrites;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.HashMap;
@@ -22,16 +22,16 @@ final class FrontEnd implements Forwarder.Wire {
     private final World world;
     private final SimulatedLoop loop;
     private final Forwarder forwarder;
-    private final Reception reception;
+    private final HostedSessions hostedSessions;
     private final Map<ServerId, Line> lines = new HashMap<>();
-    private final Map<VolumeId, Debt> debts = new HashMap<>();
+    private final Map<VolumeId, UnflushedWrites> unflushedByVolume = new HashMap<>();
 
     FrontEnd(Life life) {
         this.life = life;
         this.world = life.server().world();
         this.loop = new SimulatedLoop(life);
         this.forwarder = new Forwarder(loop, this);
-        this.reception = new Reception(new Seats());
+        this.hostedSessions = new HostedSessions(new Seats());
     }
 
     Life life() {
@@ -50,13 +50,13 @@ final class FrontEnd implements Forwarder.Wire {
         return forwarder;
     }
 
-    Reception reception() {
-        return reception;
+    HostedSessions hostedSessions() {
+        return hostedSessions;
     }
 
     /** What this process's clients of a volume have been acknowledged and not flushed. */
-    Debt debt(VolumeId volume) {
-        return debts.computeIfAbsent(volume, v -> new Debt());
+    UnflushedWrites unflushedWrites(VolumeId volume) {
+        return unflushedByVolume.computeIfAbsent(volume, v -> new UnflushedWrites());
     }
 
     /** Whether a way over this server may have ended for want of a link only. */
@@ -88,10 +88,10 @@ final class FrontEnd implements Forwarder.Wire {
         return true;
     }
 
-    private final class Seats implements Reception.Served {
+    private final class Seats implements HostedSessions.Served {
 
         @Override
-        public void attach(VolumeId volume, Reply<Way> reply) {
+        public void attach(VolumeId volume, Reply<Route> reply) {
             life.seat(volume).attach(reply);
         }
 

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.dataplane.forward.SteadyVolume;
+import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
@@ -105,7 +105,7 @@ final class Lane {
     }
 
     private void arrive(Visit to, Attempt attempt) {
-        Optional<SteadyVolume> open = to.open();
+        Optional<FailoverVolume> open = to.open();
         if (open.isEmpty()) {
             return;
         }
@@ -115,7 +115,7 @@ final class Lane {
         perform(to, open.get(), attempt);
     }
 
-    private void perform(Visit to, SteadyVolume open, Attempt attempt) {
+    private void perform(Visit to, FailoverVolume open, Attempt attempt) {
         Volume volume = to.volume();
         switch (attempt.op()) {
             case Op.Read read ->

@@ -12,11 +12,11 @@ import java.util.Set;
 /** Which server hears which, how long messages take, and the links there are. */
 final class Network {
 
-    private record Way(Server from, Server to) {}
+    private record Route(Server from, Server to) {}
 
     private final Agenda agenda;
     private final Chance chance;
-    private final Set<Way> cut = new HashSet<>();
+    private final Set<Route> cut = new HashSet<>();
     private final Map<Long, Link> byId = new HashMap<>();
     private final Set<Cable> live = new LinkedHashSet<>();
     private long slowest = Nanos.millis(2);
@@ -39,12 +39,12 @@ final class Network {
     }
 
     boolean isCut(Server from, Server to) {
-        return cut.contains(new Way(from, to));
+        return cut.contains(new Route(from, to));
     }
 
     /** Messages one way wait; a link that is cut for long breaks. */
     void cut(Server from, Server to) {
-        if (from == to || !cut.add(new Way(from, to))) {
+        if (from == to || !cut.add(new Route(from, to))) {
             return;
         }
         for (Cable cable : live) {
@@ -56,7 +56,7 @@ final class Network {
     }
 
     void mend(Server from, Server to) {
-        if (cut.remove(new Way(from, to))) {
+        if (cut.remove(new Route(from, to))) {
             List.copyOf(live).forEach(Cable::release);
         }
     }

@@ -2,8 +2,8 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.coordinator.OriginCopy;
-import io.ashlar.dataplane.forward.SteadyVolume;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.FailoverVolume;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromHolder;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToHolder;
@@ -73,7 +73,7 @@ interface Plant {
 
     /** A forwarded request has come to the process that holds the lease. */
     default void forwarded(FrontEnd at, ForwardLink link, ToHolder message) {
-        at.reception().received(link, message);
+        at.hostedSessions().received(link, message);
     }
 
     /** The answer to a forwarded request has come back. */
@@ -82,12 +82,12 @@ interface Plant {
     }
 
     /** A client has opened a volume, and may have had it open at another process until now. */
-    default void arrive(SteadyVolume at, Reply<Done> reply) {
+    default void arrive(FailoverVolume at, Reply<Done> reply) {
         at.arrive(reply);
     }
 
     /** A client's connection goes over another way from now on. */
-    default Way way(Visit to, Way found) {
+    default Route route(Visit to, Route found) {
         return found;
     }
 

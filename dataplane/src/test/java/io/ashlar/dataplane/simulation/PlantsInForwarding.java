@@ -2,8 +2,8 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.forward.SteadyVolume;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.FailoverVolume;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.ForwardReply;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.FromHolder;
@@ -100,7 +100,7 @@ final class PlantsInForwarding {
     /** Who has come writes at once, whatever is on the way from where it was before. */
     static final class NoRollCall implements Plant {
         @Override
-        public void arrive(SteadyVolume at, Reply<Done> reply) {
+        public void arrive(FailoverVolume at, Reply<Done> reply) {
             reply.done(Done.DONE);
         }
     }
@@ -129,11 +129,11 @@ final class PlantsInForwarding {
         private final Set<Loss> told = new HashSet<>();
 
         @Override
-        public Way way(Visit to, Way found) {
+        public Route route(Visit to, Route found) {
             boolean untold =
                     found.untold()
                             && told.add(new Loss(to.frontEnd(), to.volume(), found.losses()));
-            return new Way(found.volume(), found.server(), found.epoch(), found.losses(), untold);
+            return new Route(found.volume(), found.server(), found.epoch(), found.losses(), untold);
         }
     }
 }

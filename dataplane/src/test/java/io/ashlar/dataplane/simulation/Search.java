@@ -2,7 +2,7 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Looks for a client's way to a volume, as {@code shard.Approach} does: here, if this process has
- * the lease or can have it; else through the process that has it; and again.
+ * Looks for a client's way to a volume, as {@code shard.RouteSearch} does: here, if this process
+ * has the lease or can have it; else through the process that has it; and again.
  */
 final class Search {
 
@@ -20,11 +20,11 @@ final class Search {
 
     private final FrontEnd at;
     private final Volume volume;
-    private final Reply<Way> reply;
+    private final Reply<Route> reply;
     private boolean answered;
     private boolean knocking;
 
-    Search(FrontEnd at, Volume volume, Reply<Way> reply) {
+    Search(FrontEnd at, Volume volume, Reply<Route> reply) {
         this.at = at;
         this.volume = volume;
         this.reply = reply;
@@ -35,13 +35,13 @@ final class Search {
      *
      * @param lost the way that the client had
      */
-    void begin(Optional<Way> lost) {
+    void begin(Optional<Route> lost) {
         at.life().after(PATIENCE, this::giveUp);
         if (!seat().serving() && at.forwarder().reaches(volume.id())) {
             at.forwarder().open(volume.id(), orElse((why, text) -> here()));
             return;
         }
-        lost.map(Way::server)
+        lost.map(Route::server)
                 .filter(at::linkBroke)
                 .ifPresent(holder ->
                         at.forwarder()
@@ -102,15 +102,15 @@ final class Search {
         }
     }
 
-    private Reply<Way> orElse(BiConsumer<ErrorCode, String> otherwise) {
+    private Reply<Route> orElse(BiConsumer<ErrorCode, String> otherwise) {
         return new Reply<>() {
             @Override
-            public void done(Way way) {
+            public void done(Route route) {
                 if (answered) {
-                    way.volume().detach(); // another was found first, or it is too late
+                    route.volume().detach(); // another was found first, or it is too late
                 } else {
                     answered = true;
-                    reply.done(way);
+                    reply.done(route);
                 }
             }
 

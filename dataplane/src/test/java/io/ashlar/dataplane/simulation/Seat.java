@@ -2,7 +2,7 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -31,7 +31,7 @@ final class Seat {
     private final Life life;
     private final Volume volume;
     private final Set<Long> used = new HashSet<>();
-    private final List<Reply<Way>> waiting = new ArrayList<>();
+    private final List<Reply<Route>> waiting = new ArrayList<>();
     private State state = State.IDLE;
     private Optional<Tenure> tenure = Optional.empty();
     private Optional<ServerId> successor = Optional.empty();
@@ -64,9 +64,9 @@ final class Seat {
     }
 
     /** Replies with a way once it is served here, or fails if the lease is not to be had. */
-    void attach(Reply<Way> reply) {
+    void attach(Reply<Route> reply) {
         if (serving()) {
-            reply.done(tenure.orElseThrow().way());
+            reply.done(tenure.orElseThrow().route());
         } else {
             waiting.add(reply);
             acquire();
@@ -123,13 +123,13 @@ final class Seat {
     }
 
     void serves() {
-        List<Reply<Way>> ready = List.copyOf(waiting);
+        List<Reply<Route>> ready = List.copyOf(waiting);
         waiting.clear();
         ready.forEach(this::attach); // it may be over already
     }
 
     private void fail(ErrorCode code) {
-        List<Reply<Way>> failed = List.copyOf(waiting);
+        List<Reply<Route>> failed = List.copyOf(waiting);
         waiting.clear();
         failed.forEach(reply -> reply.failed(code, volume + " is not to be had here"));
     }
@@ -169,9 +169,9 @@ final class Seat {
                         to,
                         new Reply<>() {
                             @Override
-                            public void done(Way way) {
+                            public void done(Route route) {
                                 settle(ended);
-                                way.volume().detach();
+                                route.volume().detach();
                             }
 
                             @Override

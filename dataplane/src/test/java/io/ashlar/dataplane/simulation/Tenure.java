@@ -8,7 +8,7 @@ import io.ashlar.dataplane.coordinator.CoordinatorPort;
 import io.ashlar.dataplane.coordinator.CopyBudget;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.VolumeCoordinator;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Answer;
@@ -224,12 +224,12 @@ final class Tenure implements CoordinatorPort, Link.Owner {
     // ---- clients ----
 
     /** Opens the volume for somebody. */
-    Way way() {
+    Route route() {
         Attachment made = new Attachment(this);
         attachments.add(made);
         List<ExtentRow> rows =
                 coordinator.status().stream().map(VolumeCoordinator.ExtentStatus::row).toList();
-        return new Way(
+        return new Route(
                 made,
                 server().id(),
                 epoch,

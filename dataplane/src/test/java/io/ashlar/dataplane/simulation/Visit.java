@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.dataplane.forward.SteadyVolume;
-import io.ashlar.dataplane.forward.Way;
+import io.ashlar.dataplane.forward.FailoverVolume;
+import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.Optional;
@@ -21,8 +21,8 @@ final class Visit {
     private final long number;
     private final FrontEnd at;
     private final Volume volume;
-    private Optional<SteadyVolume> opened = Optional.empty();
-    private Optional<SteadyVolume> open = Optional.empty();
+    private Optional<FailoverVolume> opened = Optional.empty();
+    private Optional<FailoverVolume> open = Optional.empty();
     private long epoch;
     private boolean closed;
     private boolean left;
@@ -56,7 +56,7 @@ final class Visit {
     }
 
     /** Open at the process, which may not have noticed yet that the client has closed it. */
-    Optional<SteadyVolume> open() {
+    Optional<FailoverVolume> open() {
         return left ? Optional.empty() : open;
     }
 
@@ -72,8 +72,8 @@ final class Visit {
                         volume,
                         new Reply<>() {
                             @Override
-                            public void done(Way way) {
-                                opened(way, then);
+                            public void done(Route route) {
+                                opened(route, then);
                             }
 
                             @Override
@@ -84,17 +84,17 @@ final class Visit {
                 .begin(Optional.empty());
     }
 
-    private void opened(Way first, Runnable then) {
+    private void opened(Route first, Runnable then) {
         if (closed) {
             first.volume().detach();
             then.run();
             return;
         }
-        SteadyVolume made =
-                new SteadyVolume(
+        FailoverVolume made =
+                new FailoverVolume(
                         at.loop(),
                         (lost, next) -> new Search(at, volume, noting(next)).begin(lost),
-                        at.debt(volume.id()),
+                        at.unflushedWrites(volume.id()),
                         note(first));
         made.onLost(() -> client.lost(this));
         made.onRollCall(this::leaveIfClosed);
@@ -117,11 +117,11 @@ final class Visit {
                         });
     }
 
-    private Reply<Way> noting(Reply<Way> next) {
+    private Reply<Route> noting(Reply<Route> next) {
         return new Reply<>() {
             @Override
-            public void done(Way way) {
-                next.done(note(way));
+            public void done(Route route) {
+                next.done(note(route));
             }
 
             @Override
@@ -131,10 +131,10 @@ final class Visit {
         };
     }
 
-    private Way note(Way found) {
-        Way way = at.world().plant().way(this, found);
-        epoch = way.epoch();
-        return way;
+    private Route note(Route found) {
+        Route route = at.world().plant().route(this, found);
+        epoch = route.epoch();
+        return route;
     }
 
     /**
@@ -160,7 +160,7 @@ final class Visit {
     private void leaveIfClosed() {
         if (closed && !left) {
             left = true;
-            opened.ifPresent(SteadyVolume::detach);
+            opened.ifPresent(FailoverVolume::detach);
         }
     }
 

@@ -10,7 +10,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.nbd.AccessFile;
 import io.ashlar.dataplane.nbd.AccessRules;
-import io.ashlar.dataplane.nbd.TlsMode;
+import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.server.Security;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;

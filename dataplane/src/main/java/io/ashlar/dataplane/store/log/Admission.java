@@ -16,7 +16,7 @@ final class Admission {
     private Admission() {}
 
     /** Why a record may not be appended to this mirror's journal. */
-    static Optional<String> objection(Mirror mirror, JournalRecord record) {
+    static Optional<String> objection(MirrorState mirror, JournalRecord record) {
         boolean good =
                 switch (record) {
                     case JournalRecord.Write w ->
@@ -43,7 +43,7 @@ final class Admission {
                                 + mirror.last);
     }
 
-    private static boolean fits(Mirror mirror, PageImage image) {
+    private static boolean fits(MirrorState mirror, PageImage image) {
         for (int i = 0; i < image.indexes().length; i++) {
             if (image.seqs()[i] < 0
                     || image.seqs()[i] > MapPage.MAX_SEQ
@@ -67,7 +67,7 @@ final class Admission {
     }
 
     /** Pages that old versions may take because of a record that brings snapshots. */
-    static int pagesToCome(Mirror mirror, JournalRecord record) {
+    static int pagesToCome(MirrorState mirror, JournalRecord record) {
         boolean brings =
                 switch (record) {
                     case JournalRecord.Write write -> write.change() instanceof Change.Snapshot;
@@ -85,7 +85,7 @@ final class Admission {
      *
      * @param padded length of the record
      */
-    static long grows(Mirror mirror, JournalRecord record, long padded) {
+    static long grows(MirrorState mirror, JournalRecord record, long padded) {
         if (!(record instanceof JournalRecord.CopyPage(PageImage image))) {
             return padded;
         }
@@ -104,7 +104,7 @@ final class Admission {
     }
 
     /** Whether a record comes too late to mean anything: a repair of a block written since. */
-    static boolean superseded(Mirror mirror, JournalRecord record) {
+    static boolean superseded(MirrorState mirror, JournalRecord record) {
         if (record instanceof JournalRecord.Repair(long block, long seq, var _)) {
             MapPage page = mirror.map.pageOf(block);
             int index = BlockMap.indexOf(block);

@@ -14,7 +14,7 @@ final class Appender {
         this.checkpoint = checkpoint;
     }
 
-    void append(Mirror mirror, LogRecord record, byte[] payload) throws IOException {
+    void append(MirrorState mirror, LogRecord record, byte[] payload) throws IOException {
         checkpoint.prepare(mirror, record);
         Replay.apply(mirror, record, tail.append(record, payload));
         changes++;

@@ -12,14 +12,15 @@ import java.util.function.Consumer;
  */
 final class ChangedWalk implements LongWork.Job {
 
-    private final Mirror mirror;
+    private final MirrorState mirror;
     private final long after;
     private final BooleanSupplier exists;
     private final Consumer<StoreAnswer> reply;
     private final BlockSet changed = new BlockSet();
     private int next;
 
-    ChangedWalk(Mirror mirror, long after, BooleanSupplier exists, Consumer<StoreAnswer> reply) {
+    ChangedWalk(
+            MirrorState mirror, long after, BooleanSupplier exists, Consumer<StoreAnswer> reply) {
         this.mirror = mirror;
         this.after = after;
         this.exists = exists;

@@ -56,7 +56,7 @@ final class Checkpoint {
         running = true;
         position = tail.position();
         live = device.segments.liveBlocks();
-        for (Mirror mirror : device.mirrors.values()) {
+        for (MirrorState mirror : device.mirrors.values()) {
             subjects.add(new Subject(mirror.image(), List.copyOf(mirror.past.maps())));
         }
         for (BlockMap map : device.dropped) {
@@ -96,7 +96,7 @@ final class Checkpoint {
     }
 
     /** Must come before a record of this mirror is appended: stores the pages that it changes. */
-    void prepare(Mirror mirror, LogRecord record) throws IOException {
+    void prepare(MirrorState mirror, LogRecord record) throws IOException {
         if (!storing()) {
             return;
         }

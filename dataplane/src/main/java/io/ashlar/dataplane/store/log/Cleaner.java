@@ -133,7 +133,7 @@ final class Cleaner {
 
     private long move(SegmentReader reader, RecordFrame frame, long at) throws IOException {
         LogRecord record = frame.record();
-        Mirror mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
+        MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
         if (mirror == null || !mirror.row.owner().equals(record.owner())) {
             return 0;
         }
@@ -175,7 +175,7 @@ final class Cleaner {
         }
     }
 
-    private static boolean isTail(Mirror mirror, LogRecord record, long at) {
+    private static boolean isTail(MirrorState mirror, LogRecord record, long at) {
         return switch (record.type()) {
             case WRITE, ZERO, CUT, TAIL ->
                     mirror.tail.contains(record.position().seq())
@@ -184,7 +184,8 @@ final class Cleaner {
         };
     }
 
-    private long moveChange(Mirror mirror, RecordFrame frame, long payloadAt) throws IOException {
+    private long moveChange(MirrorState mirror, RecordFrame frame, long payloadAt)
+            throws IOException {
         LogRecord r = frame.record();
         byte[] payload = new byte[frame.payloadBytes()];
         if (device.legible.read(ByteBuffer.wrap(payload), payloadAt) < payload.length) {
@@ -205,7 +206,8 @@ final class Cleaner {
         return payload.length;
     }
 
-    private long moveBlocks(Mirror mirror, LogRecord record, long payloadAt) throws IOException {
+    private long moveBlocks(MirrorState mirror, LogRecord record, long payloadAt)
+            throws IOException {
         long[] blocks = PayloadBlocks.of(record);
         long moved = 0;
         int i = 0;
@@ -227,7 +229,7 @@ final class Cleaner {
      * would else leave as much unused as cleaning gains.
      */
     private long movePage(
-            Mirror mirror, int pageIndex, long[] blocks, int from, int to, long payloadAt)
+            MirrorState mirror, int pageIndex, long[] blocks, int from, int to, long payloadAt)
             throws IOException {
         ByteBuffer body =
                 ByteBuffer.allocate((to - from) * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -264,7 +266,7 @@ final class Cleaner {
         return bodyBytes > 0 && tail.left() >= SMALL_REST && more > tail.left();
     }
 
-    private long relocate(Mirror mirror, int page, ByteBuffer body, ByteBuffer payload)
+    private long relocate(MirrorState mirror, int page, ByteBuffer body, ByteBuffer payload)
             throws IOException {
         byte[] entries = taken(body);
         byte[] blocks = taken(payload);

@@ -39,9 +39,9 @@ final class Device implements AutoCloseable {
     /** Of the maps of all mirrors. */
     final MapStamp stamp = new MapStamp();
 
-    final Lanes lanes = new Lanes();
+    final PendingByMirror pendingByMirror = new PendingByMirror();
     final Segments segments;
-    final TreeMap<MirrorId, Mirror> mirrors = new TreeMap<>();
+    final TreeMap<MirrorId, MirrorState> mirrors = new TreeMap<>();
 
     /** Maps of dropped mirrors, whose blocks are yet to be given up. */
     final ArrayDeque<BlockMap> dropped = new ArrayDeque<>();

@@ -42,7 +42,7 @@ final class DeviceCore {
     private final Device device;
     private final LogTail tail;
     private final Space space;
-    private final Ground ground;
+    private final SpaceReservation reservation;
     private final Durability durability;
     private final Checkpoint checkpoint;
     private final Appender appender;
@@ -80,7 +80,7 @@ final class DeviceCore {
             tail.goOn(opened.goesOnAt());
         }
         this.space = new Space(device.segments, tail, device.cache);
-        this.ground = new Ground(device.log, device.segments, space::ahead);
+        this.reservation = new SpaceReservation(device.log, device.segments, space::ahead);
         this.durability = new Durability(device, tail, errands, options.dirtyBytes());
         this.checkpoint = new Checkpoint(device, tail, durability);
         this.appender = new Appender(tail, checkpoint);
@@ -89,9 +89,9 @@ final class DeviceCore {
                         device, tail, space, checkpoint, appender, options.checkpointBytes());
         this.reads = new Reads(device, tail, errands);
         this.tailReads = new TailReads(device);
-        this.recovered = device.mirrors.values().stream().map(Mirror::stored).toList();
+        this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
         this.roomBytes = space.roomBytes();
-        device.mirrors.values().forEach(device.lanes::came);
+        device.mirrors.values().forEach(device.pendingByMirror::came);
     }
 
     /** Reads that need not pass by here. */
@@ -109,7 +109,7 @@ final class DeviceCore {
 
     /** Its mirrors as they are now. */
     List<StoredMirror> mirrors() {
-        return device.mirrors.values().stream().map(Mirror::stored).toList();
+        return device.mirrors.values().stream().map(MirrorState::stored).toList();
     }
 
     /** What is on the device and what it has done. */
@@ -192,7 +192,7 @@ final class DeviceCore {
             create(id, label, reply);
             return;
         }
-        Mirror mirror = device.mirrors.get(id);
+        MirrorState mirror = device.mirrors.get(id);
         if (mirror != null) {
             perform(mirror, request, reply);
         } else if (request instanceof StoreRequest.Drop) {
@@ -205,7 +205,7 @@ final class DeviceCore {
         }
     }
 
-    private void perform(Mirror mirror, StoreRequest request, Consumer<StoreAnswer> reply)
+    private void perform(MirrorState mirror, StoreRequest request, Consumer<StoreAnswer> reply)
             throws IOException {
         switch (request) {
             case StoreRequest.Create _ -> throw new IllegalStateException("taken before");
@@ -272,7 +272,7 @@ final class DeviceCore {
     }
 
     private void create(MirrorId id, MirrorLabel label, Consumer<StoreAnswer> reply) {
-        Mirror present = device.mirrors.get(id);
+        MirrorState present = device.mirrors.get(id);
         if (!label.cluster().equals(device.superblock.cluster())) {
             refuse(
                     reply,
@@ -280,9 +280,9 @@ final class DeviceCore {
                     "mirror " + id + " is of cluster " + label.cluster());
         } else if (present == null) {
             MirrorRow row = new MirrorRow(id, label, Standing.NEW, tail.number());
-            Mirror mirror = new Mirror(row, device);
+            MirrorState mirror = new MirrorState(row, device);
             device.mirrors.put(id, mirror);
-            device.lanes.came(mirror);
+            device.pendingByMirror.came(mirror);
             durability.tableChanged();
             durability.await(reply);
         } else {
@@ -290,7 +290,7 @@ final class DeviceCore {
         }
     }
 
-    private void relabel(Mirror present, MirrorLabel label, Consumer<StoreAnswer> reply) {
+    private void relabel(MirrorState present, MirrorLabel label, Consumer<StoreAnswer> reply) {
         MirrorLabel has = present.row.label();
         if (!has.extent().equals(label.extent())) {
             refuse(
@@ -322,14 +322,14 @@ final class DeviceCore {
         durability.await(reply); // also if it was made a moment ago
     }
 
-    private boolean present(Mirror mirror) {
+    private boolean present(MirrorState mirror) {
         return mirror.equals(device.mirrors.get(mirror.row.id()));
     }
 
     /** Gone at once and durably; its space comes back little by little. */
-    private void drop(Mirror mirror, Consumer<StoreAnswer> reply) throws IOException {
+    private void drop(MirrorState mirror, Consumer<StoreAnswer> reply) throws IOException {
         device.mirrors.remove(mirror.row.id());
-        device.lanes.went(mirror.row.id());
+        device.pendingByMirror.went(mirror.row.id());
         mirror.tail.restart(1);
         durability.tableChanged();
         durability.await(reply);
@@ -337,7 +337,7 @@ final class DeviceCore {
         mirror.past.maps().forEach(housekeeping::clear);
     }
 
-    private void persist(Mirror mirror, Standing standing, Consumer<StoreAnswer> reply) {
+    private void persist(MirrorState mirror, Standing standing, Consumer<StoreAnswer> reply) {
         if (standing.accepted() < mirror.row.standing().accepted()) {
             refuse(
                     reply,
@@ -353,7 +353,7 @@ final class DeviceCore {
         durability.await(reply);
     }
 
-    private void append(Mirror mirror, JournalRecord record, Consumer<StoreAnswer> reply)
+    private void append(MirrorState mirror, JournalRecord record, Consumer<StoreAnswer> reply)
             throws IOException {
         Optional<String> objection = Admission.objection(mirror, record);
         if (objection.isPresent()) {
@@ -370,7 +370,8 @@ final class DeviceCore {
         append(mirror, new StoreRequest.Append(record), draft, grows, reply);
     }
 
-    private void keep(Mirror mirror, StoreRequest.KeepSnapshots keep, Consumer<StoreAnswer> reply)
+    private void keep(
+            MirrorState mirror, StoreRequest.KeepSnapshots keep, Consumer<StoreAnswer> reply)
             throws IOException {
         List<Cut> kept = mirror.past.without(keep.keep(), keep.known());
         if (kept.size() == mirror.past.cuts().size()) {
@@ -385,13 +386,13 @@ final class DeviceCore {
     }
 
     private void append(
-            Mirror mirror,
+            MirrorState mirror,
             StoreRequest request,
             Draft draft,
             long grows,
             Consumer<StoreAnswer> reply)
             throws IOException {
-        ground.keepUp();
+        reservation.keepUp();
         long bytes = padded(draft);
         boolean room = space.hasRoom(draft.record().type(), grows);
         // What dropped mirrors and snapshots held is given up little by little: till then it
@@ -426,7 +427,7 @@ final class DeviceCore {
         refuse(reply, ErrorCode.NO_SPACE, "device " + device.superblock.device() + " is full");
     }
 
-    private boolean within(Mirror mirror, BlockRange range, Consumer<StoreAnswer> reply) {
+    private boolean within(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply) {
         if (mirror.holds(range)) {
             return true;
         }
@@ -435,7 +436,8 @@ final class DeviceCore {
     }
 
     /** A block that is stale may lack versions, whatever it says now. */
-    private boolean has(Mirror mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply) {
+    private boolean has(
+            MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply) {
         if (present(mirror)
                 && mirror.past.cuts().contains(cut)
                 && !mirror.stale.intersects(range)) {
@@ -449,7 +451,7 @@ final class DeviceCore {
         return false;
     }
 
-    private boolean within(Mirror mirror, int page, Consumer<StoreAnswer> reply) {
+    private boolean within(MirrorState mirror, int page, Consumer<StoreAnswer> reply) {
         return within(mirror, new BlockRange(Math.max(0, (long) page * Blocks.PER_PAGE), 1), reply);
     }
 
@@ -463,7 +465,7 @@ final class DeviceCore {
             return;
         }
         try {
-            ground.extend();
+            reservation.extend();
             answerAppended();
             work.step();
             long written = tail.takeWritten();

@@ -84,7 +84,7 @@ public final class DeviceInspector implements AutoCloseable {
         try {
             boolean suspect = found.mayLackWrites(CacheLife.of(directory));
             return device.mirrors.values().stream()
-                    .map(Mirror::stored)
+                    .map(MirrorState::stored)
                     .map(mirror -> suspect ? mirror.asSuspect() : mirror)
                     .toList();
         } catch (IOException e) {
@@ -109,7 +109,7 @@ public final class DeviceInspector implements AutoCloseable {
                 counts);
     }
 
-    private DeviceReport.MirrorCount count(Mirror mirror) {
+    private DeviceReport.MirrorCount count(MirrorState mirror) {
         long[] kinds = new long[4];
         for (int p = 0; p < mirror.map.pages(); p++) {
             MapPage page = mirror.map.page(p);
@@ -126,7 +126,7 @@ public final class DeviceInspector implements AutoCloseable {
                 old(mirror));
     }
 
-    private long old(Mirror mirror) {
+    private long old(MirrorState mirror) {
         long old = 0;
         for (BlockMap layer : mirror.past.maps().subList(1, mirror.past.maps().size())) {
             for (int p = 0; p < layer.pages(); p++) {
@@ -146,7 +146,7 @@ public final class DeviceInspector implements AutoCloseable {
      */
     public List<BadBlock> verify() {
         List<BadBlock> bad = new ArrayList<>();
-        for (Mirror mirror : device.mirrors.values()) {
+        for (MirrorState mirror : device.mirrors.values()) {
             for (int p = 0; p < mirror.map.pages(); p++) {
                 for (BlockMap map : mirror.past.maps()) {
                     readPage(map, p, bad);
@@ -195,7 +195,7 @@ public final class DeviceInspector implements AutoCloseable {
      */
     public List<BadBlock> export(
             MirrorId id, FileChannel image, long at, long end, BlockCipher cipher, long place) {
-        Mirror mirror =
+        MirrorState mirror =
                 Optional.ofNullable(device.mirrors.get(id))
                         .orElseThrow(() ->
                                 new StorageException(

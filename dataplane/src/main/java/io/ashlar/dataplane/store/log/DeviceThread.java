@@ -50,7 +50,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     private final DeviceCore core;
     private final DiskReads disk;
     private final QuickReads quick;
-    private final Lanes lanes;
+    private final PendingByMirror pendingByMirror;
     private final Thread thread;
 
     /** Begins to run a device that was just opened. */
@@ -65,7 +65,7 @@ final class DeviceThread implements Errands, AutoCloseable {
                         options.readThreads(),
                         Thread.ofPlatform().name(name + "-read-", 0).factory());
         this.core = new DeviceCore(opened, surroundings, options, this);
-        this.lanes = opened.device().lanes;
+        this.pendingByMirror = opened.device().pendingByMirror;
         this.disk = new DiskReads(name + "-disk", options.readThreads());
         this.quick = core.quickReads(disk, this::queue);
         this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
@@ -86,7 +86,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         }
         synchronized (gate) {
             if (accepting) {
-                queue(mirror, request, lanes.counted(mirror, request, reply));
+                queue(mirror, request, pendingByMirror.counted(mirror, request, reply));
                 return;
             }
         }

@@ -25,7 +25,7 @@ record Draft(LogRecord record, byte[] payload) {
      *
      * @param aside pages for which room is set aside because it brings snapshots
      */
-    static Draft of(Mirror mirror, JournalRecord record, int aside) {
+    static Draft of(MirrorState mirror, JournalRecord record, int aside) {
         Owner owner = mirror.row.owner();
         return switch (record) {
             case JournalRecord.Write w -> write(owner, w, aside);
@@ -71,7 +71,7 @@ record Draft(LogRecord record, byte[] payload) {
     }
 
     /** Says nothing of snapshots where there are none and are to be none. */
-    private static Draft resync(Mirror mirror, JournalRecord.ResyncStart start, int aside) {
+    private static Draft resync(MirrorState mirror, JournalRecord.ResyncStart start, int aside) {
         byte[] stale = StaleBody.encode(start.stale());
         List<Cut> cuts = start.cuts();
         boolean silent = cuts.isEmpty() && mirror.past.cuts().isEmpty();

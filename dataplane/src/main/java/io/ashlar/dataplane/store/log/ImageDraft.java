@@ -30,7 +30,7 @@ final class ImageDraft {
      */
     private record Version(int index, MapPage from, byte kind, long seq, boolean old, int read) {}
 
-    ImageDraft(Mirror mirror, int page, long[] mask) {
+    ImageDraft(MirrorState mirror, int page, long[] mask) {
         this.page = page;
         MapPage now = mirror.map.page(page);
         List<MapPage> old = mirror.past.old(page);

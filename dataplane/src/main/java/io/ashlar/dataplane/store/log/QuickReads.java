@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Nothing submitted before is overtaken: changes of the same pages, of the whole mirror, its
- *       making and its end count in its {@link Lane} until they are answered, and then they are in
- *       the map and in the file. Reads may overtake each other, syncs and the rest.
+ *       making and its end count in its {@link PendingChanges} until they are answered, and then
+ *       they are in the map and in the file. Reads may overtake each other, syncs and the rest.
  *   <li>What was seen of the map belongs together, though pages come, go and change meanwhile: the
  *       {@link MapStamp} is even and the same before and after.
  *   <li>The bytes are in the file: {@link LogTail#maybeUnwritten} is asked after the map, and turns
@@ -75,20 +75,20 @@ final class QuickReads implements AutoCloseable {
 
     /** Takes a read, from any thread; false if it is for the device's thread. */
     boolean take(MirrorId id, StoreRequest.Read request, Consumer<StoreAnswer> reply) {
-        Lane lane = device.lanes.known(id);
-        if (cache == null || lane == null || request.range().count() > MOST_BLOCKS) {
+        PendingChanges pending = device.pendingByMirror.known(id);
+        if (cache == null || pending == null || request.range().count() > MOST_BLOCKS) {
             return false;
         }
         Look look;
-        lane.enter();
+        pending.enter();
         try {
-            look = closed ? null : look(lane, request.range());
+            look = closed ? null : look(pending, request.range());
             if (look != null && !look.read.runCached(cache)) {
                 disk.add(new DiskRead(id, request, look, reply));
                 return true;
             }
         } finally {
-            lane.leave();
+            pending.leave();
         }
         if (look == null || !look.good()) {
             return false;
@@ -97,11 +97,11 @@ final class QuickReads implements AutoCloseable {
         return true;
     }
 
-    private @Nullable Look look(Lane lane, BlockRange range) {
-        if (failed.getAsBoolean() || !lane.settled(range)) {
+    private @Nullable Look look(PendingChanges pending, BlockRange range) {
+        if (failed.getAsBoolean() || !pending.settled(range)) {
             return null;
         }
-        Mirror mirror = lane.mirror();
+        MirrorState mirror = pending.mirror();
         if (mirror == null || !mirror.holds(range)) {
             return null;
         }
@@ -117,7 +117,7 @@ final class QuickReads implements AutoCloseable {
             read.add(i, page.get(), BlockMap.indexOf(block));
             generations[i] = device.segments.generationAt(read.locations()[i]);
         }
-        if (!read.whole() || !device.stamp.holds(stamp) || lane.mirror() != mirror) {
+        if (!read.whole() || !device.stamp.holds(stamp) || pending.mirror() != mirror) {
             return null; // one that is dropped loses its blocks before anybody hears of it
         }
         for (long at : read.locations()) {
@@ -209,7 +209,7 @@ final class QuickReads implements AutoCloseable {
 
     /** After {@link #refuse}: when this returns nobody looks any more, but the disk may be busy. */
     void awaitLast() {
-        device.lanes.awaitEmpty();
+        device.pendingByMirror.awaitEmpty();
     }
 
     /** When nothing is under way any more. */

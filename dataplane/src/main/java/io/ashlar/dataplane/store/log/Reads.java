@@ -23,7 +23,8 @@ final class Reads {
         this.errands = errands;
     }
 
-    void blocks(Mirror mirror, BlockRange range, Consumer<StoreAnswer> reply) throws IOException {
+    void blocks(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply)
+            throws IOException {
         BlockRead read = new BlockRead(device.legible, range.count());
         for (int i = 0; i < range.count(); i++) {
             long block = range.first() + i;
@@ -40,7 +41,7 @@ final class Reads {
     }
 
     /** As a snapshot has them, which the mirror has. */
-    void asOf(Mirror mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply)
+    void asOf(MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply)
             throws IOException {
         BlockRead read = new BlockRead(device.legible, range.count());
         for (int i = 0; i < range.count(); i++) {
@@ -50,7 +51,7 @@ final class Reads {
         start(read, () -> answer(range, read), reply);
     }
 
-    void image(Mirror mirror, int page, long[] mask, Consumer<StoreAnswer> reply)
+    void image(MirrorState mirror, int page, long[] mask, Consumer<StoreAnswer> reply)
             throws IOException {
         ImageDraft draft = new ImageDraft(mirror, page, mask);
         BlockRead read = draft.read(device.legible);
@@ -58,7 +59,7 @@ final class Reads {
     }
 
     /** A page of a mirror as the disk has it. */
-    void verify(Mirror mirror, int page, Consumer<StoreAnswer> reply) throws IOException {
+    void verify(MirrorState mirror, int page, Consumer<StoreAnswer> reply) throws IOException {
         tail.flush();
         Verification verification = new Verification(device, mirror, page, reply);
         if (verification.reads()) {

@@ -107,7 +107,7 @@ final class Recovery {
         return orderly && shortOfSegments() ? found.scan.vacantAt() : 0;
     }
 
-    /** Also where the file system has none left for the next few ({@link Ground}). */
+    /** Also where the file system has none left for the next few ({@link SpaceReservation}). */
     private boolean shortOfSegments() throws IOException {
         Segments segments = device.segments;
         int used = segments.usedUpTo();
@@ -170,7 +170,7 @@ final class Recovery {
         SyncedMark mark = SyncedMark.read(device.mark);
         refuseShortLog(mark);
         for (MirrorRow row : table.rows()) {
-            device.mirrors.put(row.id(), new Mirror(row, device));
+            device.mirrors.put(row.id(), new MirrorState(row, device));
         }
         MapRoot root = MapRoot.decode(device.root);
         restore(root);
@@ -202,7 +202,7 @@ final class Recovery {
     private void restore(MapRoot root) {
         device.segments.restore(root);
         for (MapRoot.MirrorImage image : root.mirrors()) {
-            Mirror mirror = device.mirrors.get(new MirrorId(image.id()));
+            MirrorState mirror = device.mirrors.get(new MirrorId(image.id()));
             if (mirror != null && mirror.row.birth() == image.birth()) {
                 mirror.restore(image);
             } else {
@@ -234,12 +234,12 @@ final class Recovery {
 
         private final ArrayDeque<Applicable> next = new ArrayDeque<>();
 
-        private record Applicable(Mirror mirror, LogRecord record, long at) {}
+        private record Applicable(MirrorState mirror, LogRecord record, long at) {}
 
         @Override
         public void visit(RecordFrame frame, long at) {
             LogRecord record = frame.record();
-            Mirror mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
+            MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
             // Records of mirrors that were dropped, or whose creation was lost, mean nothing.
             if (mirror != null && mirror.row.owner().equals(record.owner())) {
                 for (int page : record.changedPages()) {

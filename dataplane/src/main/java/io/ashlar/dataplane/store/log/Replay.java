@@ -16,7 +16,7 @@ final class Replay {
     private Replay() {}
 
     /** Applies a record of this mirror that begins at byte {@code at} of the log. */
-    static void apply(Mirror mirror, LogRecord record, long at) {
+    static void apply(MirrorState mirror, LogRecord record, long at) {
         long payloadAt = at + RecordFrame.payloadOffset(record.body().length);
         switch (record.type()) {
             case WRITE -> write(mirror, record, at, payloadAt);
@@ -34,7 +34,7 @@ final class Replay {
         }
     }
 
-    private static void write(Mirror mirror, LogRecord record, long at, long payloadAt) {
+    private static void write(MirrorState mirror, LogRecord record, long at, long payloadAt) {
         ByteBuffer checksums = record.fields();
         for (int i = 0; i < record.blocks(); i++) {
             mirror.past.keep(record.first() + i);
@@ -48,7 +48,7 @@ final class Replay {
         changed(mirror, record, at);
     }
 
-    private static void zero(Mirror mirror, LogRecord record, long at) {
+    private static void zero(MirrorState mirror, LogRecord record, long at) {
         byte kind = record.trim() ? MapPage.HOLE : MapPage.ZERO;
         for (int i = 0; i < record.blocks(); i++) {
             mirror.past.keep(record.first() + i);
@@ -57,20 +57,20 @@ final class Replay {
         changed(mirror, record, at);
     }
 
-    private static void cut(Mirror mirror, LogRecord record, long at) {
+    private static void cut(MirrorState mirror, LogRecord record, long at) {
         mirror.past.add(new Cut(new SnapshotId(record.first()), record.position()), record.layer());
         sequenced(mirror, record, at);
     }
 
     /** A write does not bring what snapshots need of a stale block: only a copy does. */
-    private static void changed(Mirror mirror, LogRecord record, long at) {
+    private static void changed(MirrorState mirror, LogRecord record, long at) {
         if (mirror.past.cuts().isEmpty()) {
             mirror.stale.remove(new BlockRange(record.first(), record.blocks()));
         }
         sequenced(mirror, record, at);
     }
 
-    private static void sequenced(Mirror mirror, LogRecord record, long at) {
+    private static void sequenced(MirrorState mirror, LogRecord record, long at) {
         mirror.last = record.position();
         mirror.tail.add(record.position().seq(), entry(record, at));
         mirror.floor = Math.max(mirror.floor, record.floor());
@@ -82,7 +82,7 @@ final class Replay {
     }
 
     /** The last of a block's versions is what it holds, those before are for snapshots. */
-    private static void copy(Mirror mirror, LogRecord record, long payloadAt) {
+    private static void copy(MirrorState mirror, LogRecord record, long payloadAt) {
         if (record.blocks() == 0) {
             return;
         }
@@ -112,7 +112,7 @@ final class Replay {
         mirror.past.copied(mirror.map.used() - pages);
     }
 
-    private static void relocate(Mirror mirror, LogRecord record, long payloadAt) {
+    private static void relocate(MirrorState mirror, LogRecord record, long payloadAt) {
         ByteBuffer body = record.fields();
         long next = payloadAt;
         for (int i = 0; i < record.blocks(); i++) {
@@ -132,7 +132,7 @@ final class Replay {
      * A checkpoint stored the page as it is at this place of the log. If that never ended, because
      * the process did, the next need not store it again, and finds space for the others.
      */
-    private static void stored(Mirror mirror, LogRecord record, long payloadAt) {
+    private static void stored(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.past.map(record.layer());
         MapPage page = map == null ? null : map.loaded((int) record.first());
         if (map == null || page == null || !page.dirty()) {
@@ -144,7 +144,7 @@ final class Replay {
     }
 
     /** The same for what changed of a page since it was stored whole. */
-    private static void storedChanges(Mirror mirror, LogRecord record, long payloadAt) {
+    private static void storedChanges(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.past.map(record.layer());
         MapPage page = map == null ? null : map.loaded((int) record.first());
         if (map == null || page == null || !page.dirty() || !map.changesSuffice(page)) {
@@ -156,7 +156,7 @@ final class Replay {
     }
 
     /** And for a part of the index. */
-    private static void storedIndex(Mirror mirror, LogRecord record, long payloadAt) {
+    private static void storedIndex(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.past.map(record.layer());
         if (map == null) {
             return;
@@ -174,7 +174,7 @@ final class Replay {
         return record.fields().getInt() == Checksum.of(bytes, 0, bytes.length);
     }
 
-    private static void resync(Mirror mirror, LogRecord record) {
+    private static void resync(MirrorState mirror, LogRecord record) {
         mirror.last = record.position();
         ByteBuffer body = record.fields();
         int cuts = Math.max(0, record.blocks() - 1);
@@ -188,13 +188,13 @@ final class Replay {
         mirror.floor = record.position().seq();
     }
 
-    private static void repair(Mirror mirror, LogRecord record, long payloadAt) {
+    private static void repair(MirrorState mirror, LogRecord record, long payloadAt) {
         int checksum = record.fields().getInt();
         mirror.past.keepUnsure(record.first());
         mirror.map.put(record.first(), MapPage.DATA, record.position().seq(), payloadAt, checksum);
     }
 
-    private static void moveTail(Mirror mirror, LogRecord record, long at, long payloadAt) {
+    private static void moveTail(MirrorState mirror, LogRecord record, long at, long payloadAt) {
         long seq = record.position().seq();
         mirror.tail.move(seq, entry(record, at));
         ByteBuffer checksums = record.fields();

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 final class SinceWalk implements LongWork.Job {
 
-    private final Mirror mirror;
+    private final MirrorState mirror;
     private final long at;
     private final long after;
     private final BlockRange range;
@@ -32,7 +32,7 @@ final class SinceWalk implements LongWork.Job {
      * @param has whether the mirror still has what is asked for; if not it has refused
      */
     SinceWalk(
-            Mirror mirror,
+            MirrorState mirror,
             StoreRequest.ListSince asked,
             BooleanSupplier has,
             Consumer<StoreAnswer> reply) {

@@ -24,7 +24,7 @@ final class TailReads {
     }
 
     /** All that is asked for lies in the file: the caller has flushed. */
-    StoreAnswer read(Mirror mirror, StoreRequest.ReadTail request) throws IOException {
+    StoreAnswer read(MirrorState mirror, StoreRequest.ReadTail request) throws IOException {
         if (request.from() < mirror.tail.first()) {
             return new StoreAnswer.Failed(
                     ErrorCode.INVALID,

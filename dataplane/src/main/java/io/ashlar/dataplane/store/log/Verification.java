@@ -23,7 +23,7 @@ final class Verification implements Errand {
     private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
 
     private final Device device;
-    private final Mirror mirror;
+    private final MirrorState mirror;
     private final int page;
     private final Consumer<StoreAnswer> reply;
     private final ByteSource disk;
@@ -102,7 +102,7 @@ final class Verification implements Errand {
         }
     }
 
-    Verification(Device device, Mirror mirror, int page, Consumer<StoreAnswer> reply) {
+    Verification(Device device, MirrorState mirror, int page, Consumer<StoreAnswer> reply) {
         this.device = device;
         this.mirror = mirror;
         this.page = page;

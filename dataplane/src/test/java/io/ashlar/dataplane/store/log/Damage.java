@@ -172,7 +172,7 @@ public enum Damage {
     /** Where the first such block is, or 0. */
     private static long livePayload(Device device, Found found) {
         LogRecord record = found.frame.record();
-        Mirror mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
+        MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
         long at = found.at + RecordFrame.payloadOffset(found.frame.bodyBytes());
         for (int i = 0; mirror != null && i < record.blocks(); i++, at += Blocks.SIZE) {
             long block = record.first() + i;

@@ -75,7 +75,7 @@ class DamagedSnapshotsTest {
         assertEquals(new StoreAnswer.Done(), device.settle(M1, request));
     }
 
-    private Mirror mirror() {
+    private MirrorState mirror() {
         return Objects.requireNonNull(device.device().mirrors.get(M1));
     }
 

@@ -14,7 +14,7 @@ final class GoldenParts implements Errands {
     final Durability durability;
     final Checkpoint checkpoint;
     final Appender appender;
-    final Mirror mirror;
+    final MirrorState mirror;
 
     GoldenParts(ForgetfulDisk disk) throws IOException {
         Recovery.Opened opened =
@@ -38,7 +38,7 @@ final class GoldenParts implements Errands {
         appender = new Appender(tail, checkpoint);
         MirrorRow row =
                 new MirrorRow(Samples.M1, Samples.label(5, 600), Standing.NEW, tail.number());
-        mirror = new Mirror(row, device);
+        mirror = new MirrorState(row, device);
         device.mirrors.put(Samples.M1, mirror);
         durability.tableChanged();
     }

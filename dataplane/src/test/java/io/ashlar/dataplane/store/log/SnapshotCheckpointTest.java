@@ -108,7 +108,7 @@ class SnapshotCheckpointTest {
     /** The count of each segment is that of the entries that name a place in it. */
     private static void assertCounts(Device device) {
         int[] counts = new int[device.segments.count()];
-        for (Mirror mirror : device.mirrors.values()) {
+        for (MirrorState mirror : device.mirrors.values()) {
             for (BlockMap map : mirror.past.maps()) {
                 for (int p = 0; p < map.pages(); p++) {
                     for (int i = 0; i < Blocks.PER_PAGE; i++) {

@@ -292,7 +292,7 @@ class SnapshotModelTest {
         }
         long blocks = 0;
         for (MirrorId mirror : List.of(M1, M2)) {
-            Mirror left = Objects.requireNonNull(device.device().mirrors.get(mirror));
+            MirrorState left = Objects.requireNonNull(device.device().mirrors.get(mirror));
             assertEquals(1, left.past.maps().size());
             StoreAnswer kinds =
                     device.settle(mirror, new StoreRequest.Survey(Samples.range(0, BLOCKS)));

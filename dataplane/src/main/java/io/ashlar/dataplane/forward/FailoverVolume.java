@@ -1,0 +1,319 @@
+package io.ashlar.dataplane.forward;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.volume.Allocation;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.Reply;
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+
+/**
+ * A client's open volume that outlives the ways on which it is served. When a way is lost, the next
+ * one is sought, and every request without an answer is asked again there, in order. If none is
+ * found in time, or a way answers nothing again and again, the attachment is lost. On the volume's
+ * loop.
+ *
+ * <p>Guarantees that a request is asked again only where its older self can take effect no more
+ * (PROTOCOL.md, "Forwarding"; H17): under a later epoch, which fences the earlier one at every
+ * mirror before it serves, or in a later session of the same epoch, which begins when the earlier
+ * one is finished. What a way answers after its loss is discarded: the request is under way
+ * elsewhere.
+ */
+public final class FailoverVolume implements AttachedVolume {
+
+    /** Finds ways to the volume. */
+    public interface Guide {
+
+        /** Replies with a way, or with a failure when it has looked for long enough. */
+        void find(Optional<Route> lost, Reply<Route> reply);
+    }
+
+    /**
+     * How long a request may stay without an answer for want of a way: longer than any takeover on
+     * a busy machine, and short enough for a client to try another server.
+     */
+    static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final long PAUSE_MILLIS = 100;
+
+    private final EventLoop loop;
+    private final Guide guide;
+    private final UnflushedWrites unflushedWrites;
+    private final PendingRequests pending = new PendingRequests(this::answered);
+
+    private ExportInfo info;
+    private Route route;
+    private boolean lost;
+    private boolean over;
+    private boolean leaving;
+    private boolean tellOfLoss;
+    private boolean hadDebt;
+    private boolean answeredSinceLoss = true;
+    private Optional<Future<?>> limit = Optional.empty();
+    private Runnable onLost = () -> {};
+    private Runnable look = () -> {};
+    private LongConsumer onRest = nanos -> {};
+
+    /**
+     * Begins on a way that has just been found.
+     *
+     * @param unflushedWrites shared by all of the volume's clients at this server
+     */
+    public FailoverVolume(
+            EventLoop loop, Guide guide, UnflushedWrites unflushedWrites, Route route) {
+        this.info = route.volume().info();
+        this.loop = loop;
+        this.guide = guide;
+        this.unflushedWrites = unflushedWrites;
+        this.route = route;
+        this.tellOfLoss = route.untold();
+        follow(route);
+    }
+
+    private void follow(Route next) {
+        next.volume().onRollCall(() -> look.run());
+        next.volume().onRest(nanos -> onRest.accept(nanos));
+        next.volume().onLost(() -> lost(next));
+    }
+
+    @Override
+    public ExportInfo info() {
+        return info;
+    }
+
+    @Override
+    public EventLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public void read(long offset, int length, Reply<byte[]> reply) {
+        ask((to, answer) -> to.read(offset, length, answer), reply, false);
+    }
+
+    @Override
+    public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
+        ask((to, answer) -> to.write(offset, data, fua, answer), reply, !fua);
+    }
+
+    @Override
+    public void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply) {
+        ask((to, answer) -> to.zero(offset, length, mayTrim, fua, answer), reply, !fua);
+    }
+
+    @Override
+    public void trim(long offset, long length, boolean fua, Reply<Done> reply) {
+        ask((to, answer) -> to.trim(offset, length, fua, answer), reply, !fua);
+    }
+
+    @Override
+    public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
+        ask((to, answer) -> to.allocation(offset, length, answer), reply, false);
+    }
+
+    /**
+     * Asked again under a later epoch, it still covers all that was acknowledged before it: a
+     * coordinator takes everything for dirty when it begins (P4). If the volume went on without
+     * what was not flushed, and some of that was acknowledged here, the next flush says so (P5).
+     */
+    @Override
+    public void flush(Reply<Done> reply) {
+        long mark = unflushedWrites.mark();
+        ask(
+                AttachedVolume::flush,
+                new Reply<>() {
+                    @Override
+                    public void done(Done done) {
+                        unflushedWrites.settle(mark);
+                        if (tellOfLoss) {
+                            tellOfLoss = false;
+                            reply.failed(
+                                    ErrorCode.LOST_UNFLUSHED,
+                                    "writes were lost, with the power of every mirror or by an"
+                                            + " operator's override");
+                        } else {
+                            reply.done(done);
+                        }
+                    }
+
+                    @Override
+                    public void failed(ErrorCode code, String message) {
+                        reply.failed(code, message);
+                    }
+                },
+                false);
+    }
+
+    /** Asked again on every way until it is answered, as any request. */
+    @Override
+    public void arrive(Reply<Done> reply) {
+        ask(AttachedVolume::arrive, reply, false);
+    }
+
+    @Override
+    public void onRollCall(Runnable action) {
+        look = action;
+    }
+
+    @Override
+    public void onRest(LongConsumer action) {
+        onRest = action;
+    }
+
+    private <T> void ask(PendingRequests.Operation<T> operation, Reply<T> reply, boolean change) {
+        if (over) {
+            reply.failed(ErrorCode.UNAVAILABLE, "the attachment is over");
+            return;
+        }
+        PendingRequests.Request<T> request = pending.add(operation, reply, change);
+        if (!lost) {
+            request.ask(route.volume());
+        }
+    }
+
+    private void answered(boolean leavesDebt) {
+        if (leavesDebt) {
+            unflushedWrites.acknowledge();
+        }
+        if (!answeredSinceLoss) {
+            answeredSinceLoss = true;
+            stopClock();
+        }
+    }
+
+    private void lost(Route gone) {
+        if (over || lost || !gone.equals(route)) {
+            return;
+        }
+        lost = true;
+        hadDebt |= unflushedWrites.outstanding();
+        if (leaving) {
+            giveUp();
+            return;
+        }
+        pending.renew();
+        boolean fruitless = !answeredSinceLoss;
+        answeredSinceLoss = false;
+        if (limit.isEmpty()) {
+            limit =
+                    Optional.of(
+                            loop.schedule(this::giveUp, PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+        }
+        if (fruitless) {
+            seekLater();
+        } else {
+            seek();
+        }
+    }
+
+    private void seekLater() {
+        Future<?> _ = loop.schedule(this::seek, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void seek() {
+        if (over) {
+            return;
+        }
+        guide.find(
+                Optional.of(route),
+                new Reply<>() {
+                    @Override
+                    public void done(Route next) {
+                        found(next);
+                    }
+
+                    @Override
+                    public void failed(ErrorCode code, String message) {
+                        if (code == ErrorCode.FENCED) {
+                            giveUp(); // the client may not use the volume any more (H31)
+                        } else {
+                            seekLater();
+                        }
+                    }
+                });
+    }
+
+    private void found(Route next) {
+        look.run(); // what a client that has left waits for here it may have got elsewhere
+        if (over) {
+            next.volume().detach();
+            return;
+        }
+        if (next.epoch() < route.epoch()) {
+            next.volume().detach(); // an earlier coordinator that does not know of its end
+            seekLater();
+            return;
+        }
+        // A client without a debt here may have one from another server, which it came from.
+        tellOfLoss |= next.losses() > route.losses() && (hadDebt || next.untold());
+        hadDebt = false;
+        route = next;
+        info = next.volume().info(); // the volume may have grown
+        lost = false;
+        if (pending.isEmpty()) {
+            answered(false);
+        }
+        follow(next);
+        Queue<PendingRequests.Request<?>> again = new ArrayDeque<>(pending.inOrder());
+        while (!again.isEmpty() && route.equals(next) && !lost) {
+            again.remove().ask(next.volume());
+        }
+    }
+
+    @Override
+    public void leaving() {
+        leaving = true;
+        if (lost) {
+            giveUp();
+        }
+    }
+
+    private void giveUp() {
+        if (!over) {
+            end();
+            onLost.run();
+            pending.abandon(); // after the client was told: it gets none of these answers
+        }
+    }
+
+    private void end() {
+        over = true;
+        stopClock();
+        if (!lost) {
+            route.volume().detach();
+        }
+    }
+
+    private void stopClock() {
+        limit.ifPresent(timer -> timer.cancel(false));
+        limit = Optional.empty();
+    }
+
+    @Override
+    public void onLost(Runnable action) {
+        onLost = action;
+        if (over) {
+            action.run();
+        }
+    }
+
+    @Override
+    public void detach() {
+        if (!over) {
+            boolean wayless = lost;
+            end();
+            if (wayless) {
+                pending.abandon();
+            }
+        }
+    }
+}

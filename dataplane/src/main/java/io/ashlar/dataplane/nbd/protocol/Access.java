@@ -1,0 +1,11 @@
+package io.ashlar.dataplane.nbd.protocol;
+
+/** What a client may do with a volume. */
+public enum Access {
+    /** Nothing; the volume is not listed. */
+    NONE,
+    /** Read. */
+    READ_ONLY,
+    /** Read and write. */
+    READ_WRITE
+}

@@ -1,0 +1,47 @@
+package io.ashlar.dataplane.nbd.protocol;
+
+import io.ashlar.common.error.ErrorCode;
+
+/** The error values that the document allows in a reply. */
+public enum NbdError {
+    EPERM(1),
+    EIO(5),
+    EINVAL(22),
+    ENOSPC(28),
+    EOVERFLOW(75),
+    ENOTSUP(95);
+
+    private final int number;
+
+    NbdError(int number) {
+        this.number = number;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    /** How a volume's failure reads to a client. */
+    public static NbdError of(ErrorCode code) {
+        return switch (code) {
+            case NO_SPACE -> ENOSPC;
+            case READ_ONLY -> EPERM;
+            case INVALID -> EINVAL;
+            case NOT_FOUND,
+                    ALREADY_EXISTS,
+                    CONFLICT,
+                    HELD,
+                    FENCED,
+                    UNPLACEABLE,
+                    UNAVAILABLE,
+                    CORRUPT,
+                    IO,
+                    WRONG_CLUSTER,
+                    WRONG_VERSION,
+                    IN_USE,
+                    LOST_UNFLUSHED,
+                    LOCKED ->
+                    EIO;
+        };
+    }
+}

@@ -1,0 +1,18 @@
+package io.ashlar.dataplane.nbd.protocol;
+
+/** Numbers of the options of the handshake (NBD_OPT_*); all others are answered ERR_UNSUP. */
+public final class OptionCode {
+
+    public static final int EXPORT_NAME = 1;
+    static final int ABORT = 2;
+    public static final int LIST = 3;
+    public static final int STARTTLS = 5;
+    public static final int INFO = 6;
+    public static final int GO = 7;
+    public static final int STRUCTURED_REPLY = 8;
+    public static final int LIST_META_CONTEXT = 9;
+    public static final int SET_META_CONTEXT = 10;
+    public static final int EXTENDED_HEADERS = 11;
+
+    private OptionCode() {}
+}

@@ -1,0 +1,83 @@
+package io.ashlar.dataplane.store.log;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.StoredMirror;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.List;
+
+/** One mirror in memory: its row, and what follows from replaying its records. */
+final class MirrorState {
+
+    final BlockMap map;
+    final Past past;
+    final TailIndex tail;
+    MirrorRow row;
+    Position last = Position.START;
+    BlockSet stale = new BlockSet();
+    long floor;
+
+    MirrorState(MirrorRow row, Device device) {
+        this.row = row;
+        this.tail = new TailIndex(device.segments);
+        this.map =
+                new BlockMap(
+                        row.owner(), 0, row.label().extentBlocks(), device, block -> last.seq());
+        this.past = new Past(device, map);
+    }
+
+    /** Gives it another name or more blocks. */
+    void relabel(MirrorLabel label) {
+        map.grow(label.extentBlocks());
+        past.grow(label.extentBlocks());
+        row = row.with(label);
+    }
+
+    /** Its state but for its map. */
+    MapRoot.MirrorImage image() {
+        return new MapRoot.MirrorImage(
+                row.id().value(),
+                row.birth(),
+                last,
+                floor,
+                StaleBody.encode(stale),
+                tail.first(),
+                tail.entries(),
+                past.image(),
+                List.of(),
+                PageList.NONE);
+    }
+
+    void restore(MapRoot.MirrorImage image) {
+        last = image.last();
+        floor = image.floor();
+        stale = StaleBody.decode(ByteBuffer.wrap(image.stale()).order(ByteOrder.LITTLE_ENDIAN));
+        tail.restart(image.tailFirst());
+        for (long entry : image.tail()) {
+            tail.add(tail.end(), entry);
+        }
+        map.restore(image);
+        past.restore(image.past());
+    }
+
+    /** The bytes of a version of a block now lie elsewhere, or are known to be lost. */
+    void move(long block, byte kind, long seq, long at, int checksum) {
+        if (past.hasLayers()) {
+            past.move(block, kind, seq, at, checksum);
+        } else {
+            map.put(block, kind, seq, at, checksum);
+        }
+    }
+
+    boolean holds(BlockRange range) {
+        return range.end() <= row.label().extentBlocks();
+    }
+
+    StoredMirror stored() {
+        return new StoredMirror(
+                row.id(), row.label(), row.standing(), last, new BlockSet(stale), past.cuts());
+    }
+}

@@ -1,0 +1,57 @@
+package io.ashlar.dataplane.store.log;
+
+import io.ashlar.dataplane.store.file.DeviceFile;
+import java.io.IOException;
+import java.util.function.IntSupplier;
+
+/**
+ * The space under the log. The file system may have less left than the device was promised, for
+ * others use it too. So space is taken from it ahead of the log; when there is none to take, the
+ * device is as large as what it has, and full like any other: changes on their way still find what
+ * was taken, new ones are refused, and it grows again as soon as the file system has space (P8).
+ */
+final class SpaceReservation {
+
+    private final DeviceFile log;
+    private final Segments segments;
+    private final IntSupplier ahead;
+    private int taken;
+    private boolean scarce;
+
+    /** Keeps space for {@code ahead} free segments, from the first call of {@link #extend} on. */
+    SpaceReservation(DeviceFile log, Segments segments, IntSupplier ahead) {
+        this.log = log;
+        this.segments = segments;
+        this.ahead = ahead;
+        // Some file systems, when full, refuse to set aside again what they have given already.
+        long given = log.reserved() / segments.segmentBytes();
+        this.taken = Math.clamp(given, segments.usedUpTo(), segments.planned());
+    }
+
+    /** The same between two of its calls: while space is scarce only those ask for more. */
+    void keepUp() throws IOException {
+        if (!scarce) {
+            extend();
+        }
+    }
+
+    /** To be called before the log goes on. Costs nothing while enough is taken. */
+    void extend() throws IOException {
+        int before = taken;
+        boolean refused = false;
+        while (!refused && taken < segments.planned() && wantsMore(before)) {
+            refused = !log.reserve(segments.start(taken), segments.segmentBytes());
+            taken += refused ? 0 : 1;
+        }
+        if (refused || scarce) {
+            segments.limit(refused ? taken : segments.planned());
+            scarce = refused;
+        }
+    }
+
+    /** While space is scarce one is tried each time, else nobody would learn of its end. */
+    private boolean wantsMore(int before) {
+        int free = segments.free() - (segments.count() - taken);
+        return free < ahead.getAsInt() || (scarce && taken == before);
+    }
+}
