@@ -42,6 +42,8 @@ final class ArrowsTest {
             noClasses()
                     .that()
                     .resideInAnyPackage(PURE)
+                    .or()
+                    .resideInAPackage(ROOT + "lease..")
                     .should()
                     .callMethod(System.class, "nanoTime")
                     .orShould()
@@ -58,12 +60,30 @@ final class ArrowsTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAnyPackage(
+                            ROOT + "lease..",
                             ROOT + "shard..",
                             ROOT + "server..",
                             ROOT + "net..",
                             ROOT + "nbd..",
                             ROOT + "store.log..",
                             ROOT + "store.file..");
+
+    @ArchTest
+    static final ArchRule A_LEASE_KNOWS_THE_WORLD_BY_ITS_PORT =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + "lease..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            ROOT + "shard..",
+                            ROOT + "net..",
+                            ROOT + "nbd..",
+                            ROOT + "store..",
+                            "org.slf4j..",
+                            "java.io..",
+                            "java.net..",
+                            "java.nio..");
 
     @ArchTest
     static final ArchRule A_FRONT_END_KNOWS_VOLUMES_ONLY =

@@ -4,8 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.coordinator.Note;
-import io.ashlar.dataplane.shard.ControlPlane;
+import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -34,13 +33,11 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
     private final MetadataClient client;
     private final Holder self;
     private final Proposals proposals;
-    private final NoteMetrics notes;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    MetadataControl(MetadataClient client, Holder self, NoteMetrics notes) {
+    MetadataControl(MetadataClient client, Holder self) {
         this.client = client;
         this.self = self;
-        this.notes = notes;
         this.proposals = new Proposals(command -> untilAnswered(command));
     }
 
@@ -76,18 +73,13 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
     }
 
     @Override
-    public void acquire(VolumeId volume, long usedEpoch, Consumer<Answer> answer) {
-        Thread.startVirtualThread(() -> answer.accept(acquired(volume, usedEpoch)));
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {
+        Thread.startVirtualThread(() -> answer.accept(acquired(volume)));
     }
 
-    private Answer acquired(VolumeId volume, long usedEpoch) {
+    private Answer acquired(VolumeId volume) {
         while (true) {
             Answer answer = once(new Command.AcquireLease(volume, self, false));
-            if (answer instanceof Answer.LeaseGranted granted && granted.epoch() <= usedEpoch) {
-                // The release of the epoch that was used up has not arrived: say it again.
-                untilAnswered(new Command.ReleaseLease(volume, self, granted.epoch()));
-                continue;
-            }
             // A lease may yet be granted after no answer: nobody else could have it then.
             boolean unknown =
                     answer instanceof Answer.Rejected rejected
@@ -95,22 +87,6 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
             if (!unknown || pauseOrClosed()) {
                 return answer;
             }
-        }
-    }
-
-    @Override
-    public void holder(VolumeId volume, Consumer<Optional<Holder>> holder) {
-        Thread.startVirtualThread(() -> holder.accept(holderOf(volume)));
-    }
-
-    private Optional<Holder> holderOf(VolumeId volume) {
-        try {
-            return client.ask(new Query.ReadVolume(volume)) instanceof Answer.Volume shown
-                    ? shown.view().volume().lease().holder()
-                    : Optional.empty();
-        } catch (StorageException e) {
-            LOG.debug("who holds volume {} is not known: {}", volume, e.getMessage());
-            return Optional.empty();
         }
     }
 
@@ -173,11 +149,6 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
             Thread.currentThread().interrupt();
             return true;
         }
-    }
-
-    @Override
-    public void noted(String volume, Note note) {
-        notes.noted(volume, note);
     }
 
     @Override

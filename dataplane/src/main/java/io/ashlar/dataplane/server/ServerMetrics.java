@@ -2,12 +2,12 @@ package io.ashlar.dataplane.server;
 
 import io.ashlar.common.metrics.Instances;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.lease.VolumeReading;
 import io.ashlar.dataplane.nbd.ClientTotals;
 import io.ashlar.dataplane.shard.LoopReading;
 import io.ashlar.dataplane.shard.PeerReading;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.shard.ShardReading;
-import io.ashlar.dataplane.shard.VolumeReading;
 import io.ashlar.metadata.model.ServerReport;
 import java.util.HashMap;
 import java.util.List;

@@ -6,6 +6,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.ToPeer;
@@ -21,9 +23,7 @@ import io.ashlar.dataplane.net.PeerConnector;
 import io.ashlar.dataplane.net.PeerListener;
 import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.dataplane.net.wire.Identity;
-import io.ashlar.dataplane.shard.CopyShare;
 import io.ashlar.dataplane.shard.Devices;
-import io.ashlar.dataplane.shard.Local;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -102,8 +102,8 @@ public final class StorageServer implements AutoCloseable {
                         LinkConfig.DEFAULT.withTls(config.security().tls().map(TlsContexts::links)),
                         new LinkMetrics(metrics.registry()));
         AddressBook addresses = new AddressBook(endpoint);
-        MetadataControl control =
-                closing(new MetadataControl(client, self, new NoteMetrics(metrics.registry())));
+        MetadataControl control = closing(new MetadataControl(client, self));
+        NoteMetrics notes = new NoteMetrics(metrics.registry());
         CopyShare copies = new CopyShare(config.resyncBytesPerSecond());
         Local local =
                 new Local(
@@ -117,7 +117,7 @@ public final class StorageServer implements AutoCloseable {
         List<Shard> shards = new ArrayList<>();
         for (int i = 0; i < config.shards(); i++) {
             EventLoop loop = loops.next();
-            shards.add(new Shard(i, loop, local, hosted, addresses, control));
+            shards.add(new Shard(i, loop, local, hosted, addresses, control, notes::noted));
         }
         Placements placements = new Placements(shards);
         devices.stores().forEach(store -> recover(store, placements));

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.shard;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.message.MirrorReply;

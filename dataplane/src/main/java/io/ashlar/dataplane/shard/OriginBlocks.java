@@ -2,6 +2,7 @@ package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.coordinator.BlockSource;
+import io.ashlar.dataplane.lease.OriginSource;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * What a clone inherits. The metadata group is asked where it is; what is read before it answers
  * waits. On the shard's loop.
  */
-final class OriginBlocks implements BlockSource, AutoCloseable {
+final class OriginBlocks implements OriginSource {
 
     private static final long AGAIN_MILLIS = 250;
 
@@ -35,8 +36,8 @@ final class OriginBlocks implements BlockSource, AutoCloseable {
         look();
     }
 
-    /** Looks again what has become of it. */
-    void look() {
+    @Override
+    public void look() {
         shard.control().read(origin.volume(), view -> shard.execute(() -> found(view)));
     }
 
@@ -65,13 +66,13 @@ final class OriginBlocks implements BlockSource, AutoCloseable {
         ready.forEach(request -> request.accept(opened));
     }
 
-    /** Whether it is known where it is. */
-    boolean found() {
+    @Override
+    public boolean found() {
         return blocks != null;
     }
 
-    /** Whether the clone should copy it: it is to go, or too many stand behind it. */
-    boolean toCopy() {
+    @Override
+    public boolean toCopy() {
         return found() && (deleted || origin.remote());
     }
 

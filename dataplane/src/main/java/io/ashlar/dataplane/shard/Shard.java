@@ -1,21 +1,27 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.Redundancy;
-import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.forward.Forwarder;
 import io.ashlar.dataplane.forward.HostedSessions;
-import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.LeasePort;
+import io.ashlar.dataplane.lease.Leases;
+import io.ashlar.dataplane.lease.Local;
+import io.ashlar.dataplane.lease.OriginSource;
+import io.ashlar.dataplane.lease.ServedEpoch;
+import io.ashlar.dataplane.lease.VolumeHost;
+import io.ashlar.dataplane.lease.VolumeReading;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
-import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
@@ -25,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,14 +49,12 @@ public final class Shard implements AutoCloseable {
     private final Local local;
     private final MirrorHost mirrors;
     private final Links links;
-    private final Forwarder forwarder;
-    private final HostedSessions hostedSessions;
+    private final Leases leases;
     private final SnapshotReaders readers;
     private final OpenSnapshots snapshots;
     private Optional<Placements> beside = Optional.empty();
     private final ControlPlane control;
-    private final Map<VolumeId, VolumeHost> volumes = new HashMap<>();
-    private final Map<MirrorId, VolumeHost> byMirror = new HashMap<>();
+
     private final LoopDelay delay =
             new LoopDelay(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), System.nanoTime());
     private @Nullable ScheduledFuture<?> ticking;
@@ -60,6 +65,7 @@ public final class Shard implements AutoCloseable {
      * @param index its number on this server
      * @param peers makes links to other servers
      * @param control the metadata group, asked off the loop
+     * @param notes takes what coordinators report, with the name of their volume
      */
     public Shard(
             int index,
@@ -67,14 +73,14 @@ public final class Shard implements AutoCloseable {
             Local local,
             Devices devices,
             PeerDialer peers,
-            ControlPlane control) {
+            ControlPlane control,
+            BiConsumer<String, Note> notes) {
         this.loop = loop;
         this.local = local;
         this.control = control;
         this.mirrors = new MirrorHost(this, local, devices);
         this.links = new Links(this, index, peers);
-        this.forwarder = new Forwarder(loop, new ForwardWire());
-        this.hostedSessions = new HostedSessions(new Hosts());
+        this.leases = new Leases(local, new Port(), control, new LeaseLog(notes));
         this.readers = new SnapshotReaders(this);
         this.snapshots = new OpenSnapshots(this);
     }
@@ -128,18 +134,17 @@ public final class Shard implements AutoCloseable {
     }
 
     Forwarder forwarder() {
-        return forwarder;
+        return leases.forwarder();
     }
 
     /** What other servers forward to this shard. */
     public HostedSessions hostedSessions() {
-        return hostedSessions;
+        return leases.hostedSessions();
     }
 
     /** Whether {@link #attach} would need nothing of the metadata group (P9). */
     public boolean reaches(VolumeId volume) {
-        VolumeHost host = volumes.get(volume);
-        return (host != null && host.serving()) || forwarder.reaches(volume);
+        return leases.reaches(volume);
     }
 
     /**
@@ -148,45 +153,7 @@ public final class Shard implements AutoCloseable {
      * @param publication that the client names; 0 for none
      */
     public void attach(VolumeView view, long publication, Reply<AttachedVolume> reply) {
-        VolumeHost host = volume(view);
-        approach(
-                host,
-                publication,
-                Optional.empty(),
-                new Reply<>() {
-                    @Override
-                    public void done(Route route) {
-                        settle(
-                                new FailoverVolume(
-                                        loop,
-                                        (lost, next) -> approach(host, publication, lost, next),
-                                        host.unflushedWrites(),
-                                        route),
-                                reply);
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        reply.failed(code, message);
-                    }
-                });
-    }
-
-    /** The client begins when nothing older of it can land on what it writes. */
-    private static void settle(FailoverVolume volume, Reply<AttachedVolume> reply) {
-        volume.arrive(
-                new Reply<>() {
-                    @Override
-                    public void done(Done done) {
-                        reply.done(volume);
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        volume.detach();
-                        reply.failed(code, message);
-                    }
-                });
+        leases.attach(view, publication, reply);
     }
 
     /**
@@ -198,41 +165,37 @@ public final class Shard implements AutoCloseable {
         return snapshots.open(view, snapshot);
     }
 
-    private void approach(
-            VolumeHost host, long publication, Optional<Route> lost, Reply<Route> reply) {
-        new RouteSearch(this, host, publication, reply).begin(lost);
-    }
-
-    /** Whether a way over this server may have ended for want of a link only. */
-    boolean linkBroke(ServerId server) {
-        return !server.equals(local.server()) && !links.up(server);
-    }
-
-    /** What other servers may open: volumes that are served here. */
-    private final class Hosts implements HostedSessions.Served {
-
-        @Override
-        public void attach(VolumeId volume, Reply<Route> reply) {
-            // One that was never seen here is taken over like any other: a handover comes this way.
-            volumes.computeIfAbsent(volume, id -> new VolumeHost(id, id.toString(), Shard.this))
-                    .attach(reply);
-        }
-
-        @Override
-        public void callRoll(VolumeId volume) {
-            Optional.ofNullable(volumes.get(volume)).ifPresent(VolumeHost::callRoll);
-        }
-    }
-
     /** Hands a volume to another server, if it is still coordinated here under this epoch. */
     public void handOver(VolumeId volume, long epoch, ServerId to) {
-        VolumeHost host = volumes.get(volume);
-        if (host != null) {
-            host.handOver(epoch, to);
-        }
+        leases.host(volume).handOver(epoch, to);
     }
 
-    private final class ForwardWire implements Forwarder.Wire {
+    private final class Port implements LeasePort {
+
+        @Override
+        public EventLoop loop() {
+            return loop;
+        }
+
+        @Override
+        public long now() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public boolean up(ServerId server) {
+            return links.up(server);
+        }
+
+        @Override
+        public boolean keepsSnapshots(ServerId server) {
+            return links.keepsSnapshots(server);
+        }
+
+        @Override
+        public OriginSource open(Origin origin) {
+            return new OriginBlocks(Shard.this, origin);
+        }
 
         @Override
         public boolean want(ServerId server) {
@@ -245,6 +208,11 @@ public final class Shard implements AutoCloseable {
         }
 
         @Override
+        public void send(ServerId server, ToMirror message) {
+            Shard.this.send(server, message);
+        }
+
+        @Override
         public boolean callsRoll(ServerId server) {
             return links.callsRoll(server);
         }
@@ -252,19 +220,17 @@ public final class Shard implements AutoCloseable {
 
     /** The volumes coordinated here whose mirrors are about to come or go, or are missing. */
     public List<VolumeId> unsettled() {
-        return volumes.values().stream().filter(VolumeHost::unsettled).map(VolumeHost::id).toList();
+        return leases.unsettled();
     }
 
     /** What there is on this loop now. */
     public ShardReading reading() {
         Map<String, VolumeReading> readings = new HashMap<>();
         Map<ServerId, Long> lags = new HashMap<>();
-        for (VolumeHost volume : volumes.values()) {
-            Optional<Redundancy> redundancy = volume.redundancy();
-            if (redundancy.isPresent()) {
-                readings.put(volume.name(), volume.reading(redundancy.get()));
-                redundancy.get().lags().forEach((at, lag) -> lags.merge(at, lag, Math::max));
-            }
+        for (ServedEpoch epoch : leases.epochs()) {
+            Redundancy redundancy = epoch.coordinator().redundancy();
+            readings.put(epoch.name(), epoch.reading(redundancy));
+            redundancy.lags().forEach((at, lag) -> lags.merge(at, lag, Math::max));
         }
         Map<ServerId, PeerReading> peers = new HashMap<>();
         links.states()
@@ -282,12 +248,12 @@ public final class Shard implements AutoCloseable {
 
     private void tick() {
         delay.tick(System.nanoTime());
-        for (VolumeHost volume : List.copyOf(volumes.values())) {
+        for (ServedEpoch epoch : leases.epochs()) {
             try {
-                volume.tick();
+                epoch.tick();
             } catch (RuntimeException | OutOfMemoryError e) {
                 // Thrown on, it would end the ticks of every volume here for good.
-                LOG.error("volume {}: a tick failed", volume.name(), e);
+                LOG.error("volume {}: a tick failed", epoch.name(), e);
             }
         }
         readers.tick();
@@ -296,11 +262,7 @@ public final class Shard implements AutoCloseable {
 
     /** The host of a volume, made if there is none yet. */
     public VolumeHost volume(VolumeView view) {
-        VolumeHost host =
-                volumes.computeIfAbsent(
-                        view.volume().id(), id -> new VolumeHost(id, view.volume().name(), this));
-        host.named(view.volume().name());
-        return host;
+        return leases.host(view);
     }
 
     /**
@@ -334,29 +296,15 @@ public final class Shard implements AutoCloseable {
     void received(FromMirror message) {
         if (message.epoch() == 0) {
             readers.received(message);
-            return;
-        }
-        VolumeHost volume = byMirror.get(message.mirror());
-        if (volume != null) {
-            volume.received(message);
+        } else {
+            leases.received(message);
         }
     }
 
     /** The link to a server came up or went down. */
     void linked(ServerId server, boolean up) {
-        for (VolumeHost volume : List.copyOf(volumes.values())) {
-            volume.linked(server, up);
-        }
-        forwarder.linked(server, up);
+        leases.linked(server, up);
         readers.linked(server, up);
-    }
-
-    void coordinates(VolumeHost host, List<MirrorId> hosted) {
-        hosted.forEach(mirror -> byMirror.put(mirror, host));
-    }
-
-    void coordinatesNot(VolumeHost host) {
-        byMirror.values().removeIf(other -> other == host);
     }
 
     /** Steps down from every volume, so that others need not wait, and lets the links go. */
@@ -365,9 +313,7 @@ public final class Shard implements AutoCloseable {
         if (ticking != null) {
             ticking.cancel(false);
         }
-        for (VolumeHost volume : List.copyOf(volumes.values())) {
-            volume.stepDown("the server stops");
-        }
+        leases.epochs().forEach(epoch -> epoch.stepDown("the server stops"));
         links.close();
     }
 }

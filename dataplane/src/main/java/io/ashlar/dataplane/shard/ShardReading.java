@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.lease.VolumeReading;
 import java.util.Map;
 
 /**

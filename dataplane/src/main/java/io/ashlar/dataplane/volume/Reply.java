@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -15,6 +16,21 @@ public interface Reply<T> {
 
     /** It did not; the message names the thing and, where there is one, the remedy. */
     void failed(ErrorCode code, String message);
+
+    /** Made of what is done in either case. */
+    static <T> Reply<T> of(Consumer<T> onDone, BiConsumer<ErrorCode, String> onFailure) {
+        return new Reply<>() {
+            @Override
+            public void done(T result) {
+                onDone.accept(result);
+            }
+
+            @Override
+            public void failed(ErrorCode code, String message) {
+                onFailure.accept(code, message);
+            }
+        };
+    }
 
     /** Goes on with what is done; a failure is that of {@code whole}. */
     static <T> Reply<T> then(Consumer<T> next, Reply<?> whole) {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.codahale.metrics.MetricRegistry;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
@@ -63,8 +62,7 @@ class MetadataControlTest {
         try {
             Closing client = new Closing();
             CompletableFuture<Answer> answer = new CompletableFuture<>();
-            MetadataControl control =
-                    new MetadataControl(client, SELF, new NoteMetrics(new MetricRegistry()));
+            MetadataControl control = new MetadataControl(client, SELF);
             control.submit(new Command.ReleaseLease(new VolumeId(1), SELF, 1), answer::complete);
             client.asked.await();
             control.close();

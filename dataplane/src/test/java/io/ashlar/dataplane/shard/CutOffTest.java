@@ -14,8 +14,10 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToPeer;
@@ -88,7 +90,8 @@ final class CutOffTest implements ControlPlane {
                         earlier.ifPresent(handler::up);
                         return () -> {};
                     },
-                    this);
+                    this,
+                    (_, _) -> {});
 
     private Optional<WrappedKey> key = Optional.empty();
     private long epoch;
@@ -281,19 +284,11 @@ final class CutOffTest implements ControlPlane {
     public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {}
 
     @Override
-    public void acquire(VolumeId volume, long usedEpoch, Consumer<Answer> answer) {
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {
         epoch++;
         answer.accept(new Answer.LeaseGranted(epoch, view(ServerState.ALIVE)));
     }
 
     @Override
     public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
-
-    @Override
-    public void holder(VolumeId volume, Consumer<Optional<Holder>> holder) {
-        holder.accept(Optional.empty());
-    }
-
-    @Override
-    public void noted(String volume, Note note) {}
 }

@@ -6,12 +6,13 @@ import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.coordinator.Note;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
@@ -47,7 +48,8 @@ final class PausedShardTest implements ControlPlane {
                                 MasterKeys.NONE),
                         new Devices(List.of()),
                         (server, index, loop, handler) -> () -> {},
-                        this);
+                        this,
+                        (_, _) -> {});
         try {
             shard.start();
             long woken =
@@ -85,14 +87,8 @@ final class PausedShardTest implements ControlPlane {
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
 
     @Override
-    public void acquire(VolumeId volume, long usedEpoch, Consumer<Answer> answer) {}
-
-    @Override
-    public void holder(VolumeId volume, Consumer<Optional<Holder>> holder) {}
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {}
 
     @Override
     public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
-
-    @Override
-    public void noted(String volume, Note note) {}
 }

@@ -14,21 +14,18 @@ final class ForwardLink implements PeerLink<FromPeer> {
     private final FrontEnd forwarder;
     private final FrontEnd holder;
     private final Cable cable;
+    private final Link toMirrors;
 
-    /**
-     * Connects two processes.
-     *
-     * @param broke what the forwarding process does when it learns of the link's end
-     */
-    ForwardLink(FrontEnd forwarder, FrontEnd holder, Network network, Cable.End broke) {
+    /** On the connection that also carries what coordinators say to mirrors. */
+    ForwardLink(FrontEnd forwarder, Link toMirrors) {
         this.forwarder = forwarder;
-        this.holder = holder;
-        cable =
-                network.cable(
-                        forwarder.life(),
-                        broke,
-                        holder.life(),
-                        () -> holder.hostedSessions().closed(this));
+        this.holder = toMirrors.mirrors().frontEnd();
+        this.toMirrors = toMirrors;
+        this.cable = toMirrors.share(() -> holder.hostedSessions().closed(this));
+    }
+
+    Link toMirrors() {
+        return toMirrors;
     }
 
     /** The forwarding process asks. */

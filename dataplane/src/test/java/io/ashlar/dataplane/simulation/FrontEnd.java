@@ -1,37 +1,57 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.forward.Forwarder;
 import io.ashlar.dataplane.forward.HostedSessions;
-import io.ashlar.dataplane.forward.Route;
-import io.ashlar.dataplane.forward.UnflushedWrites;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.CopyShare;
+import io.ashlar.dataplane.lease.LeasePort;
+import io.ashlar.dataplane.lease.Leases;
+import io.ashlar.dataplane.lease.Local;
+import io.ashlar.dataplane.lease.OriginSource;
+import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToHolder;
-import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.metadata.model.Origin;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * How one process serves clients of volumes that are coordinated anywhere: the real forwarding code
- * between simulated links and the process's seats.
- */
-final class FrontEnd implements Forwarder.Wire {
+/** The real leases and forwarding of one process, on simulated links, loop and clock. */
+final class FrontEnd implements LeasePort {
 
     private final Life life;
     private final World world;
     private final SimulatedLoop loop;
-    private final Forwarder forwarder;
-    private final HostedSessions hostedSessions;
+    private final Leases leases;
     private final Map<ServerId, Line> lines = new HashMap<>();
-    private final Map<VolumeId, UnflushedWrites> unflushedByVolume = new HashMap<>();
 
-    FrontEnd(Life life) {
+    FrontEnd(Life life, ControlPlane control) {
         this.life = life;
         this.world = life.server().world();
         this.loop = new SimulatedLoop(life);
-        this.forwarder = new Forwarder(loop, this);
-        this.hostedSessions = new HostedSessions(new Seats());
+        Local local =
+                new Local(
+                        World.CLUSTER,
+                        life.server().id(),
+                        life.holder().nonce(),
+                        world.setup().timing(),
+                        new CopyShare(world.setup().copyBytesPerSecond()),
+                        MasterKeys.NONE);
+        this.leases = new Leases(local, this, control, life.tenures());
+    }
+
+    /** The process runs, and reaches its own mirrors. */
+    void begin() {
+        Line own = new Line(life.server().id());
+        lines.put(own.server, own);
+        own.connect(life);
+    }
+
+    Leases leases() {
+        return leases;
     }
 
     Life life() {
@@ -42,26 +62,37 @@ final class FrontEnd implements Forwarder.Wire {
         return world;
     }
 
-    SimulatedLoop loop() {
+    @Override
+    public SimulatedLoop loop() {
         return loop;
     }
 
     Forwarder forwarder() {
-        return forwarder;
+        return leases.forwarder();
     }
 
     HostedSessions hostedSessions() {
-        return hostedSessions;
+        return leases.hostedSessions();
     }
 
-    /** What this process's clients of a volume have been acknowledged and not flushed. */
-    UnflushedWrites unflushedWrites(VolumeId volume) {
-        return unflushedByVolume.computeIfAbsent(volume, v -> new UnflushedWrites());
+    @Override
+    public long now() {
+        return life.now();
     }
 
-    /** Whether a way over this server may have ended for want of a link only. */
-    boolean linkBroke(ServerId server) {
-        return !server.equals(life.server().id()) && line(server).isEmpty();
+    @Override
+    public boolean up(ServerId server) {
+        return line(server).isPresent();
+    }
+
+    @Override
+    public boolean keepsSnapshots(ServerId server) {
+        return true;
+    }
+
+    @Override
+    public OriginSource open(Origin origin) {
+        return new ModelOrigin(life, origin);
     }
 
     private Optional<ForwardLink> line(ServerId server) {
@@ -84,21 +115,23 @@ final class FrontEnd implements Forwarder.Wire {
     }
 
     @Override
-    public boolean callsRoll(ServerId server) {
-        return true;
+    public void send(ServerId server, ToMirror message) {
+        Optional<ForwardLink> link = line(server);
+        if (link.isPresent()) {
+            Tenure from = tenureOf(message.mirror());
+            world.trace().add(life.server().id().name(), message);
+            world.watch().sent(from, server, message);
+            world.plant().send(from, link.get().toMirrors(), message);
+        }
     }
 
-    private final class Seats implements HostedSessions.Served {
+    private Tenure tenureOf(MirrorId mirror) {
+        return life.tenures().latest(world.volumeOf(mirror));
+    }
 
-        @Override
-        public void attach(VolumeId volume, Reply<Route> reply) {
-            life.seat(volume).attach(reply);
-        }
-
-        @Override
-        public void callRoll(VolumeId volume) {
-            life.seat(volume).tenure().ifPresent(Tenure::callRoll);
-        }
+    @Override
+    public boolean callsRoll(ServerId server) {
+        return true;
     }
 
     /** The process has ended. */
@@ -107,7 +140,7 @@ final class FrontEnd implements Forwarder.Wire {
     }
 
     /** The link to one server, made again whenever it breaks. */
-    private final class Line {
+    private final class Line implements Link.Owner {
 
         private final ServerId server;
         private Optional<ForwardLink> link = Optional.empty();
@@ -119,21 +152,32 @@ final class FrontEnd implements Forwarder.Wire {
         private void dial() {
             Server other = world.server(server);
             if (world.network().reaches(life, other)) {
-                FrontEnd there = other.life().orElseThrow().frontEnd();
-                link =
-                        Optional.of(
-                                new ForwardLink(
-                                        FrontEnd.this, there, world.network(), this::broke));
-                forwarder.linked(server, true);
+                connect(other.life().orElseThrow());
+                world.plant().linked(FrontEnd.this, server, true);
             } else {
                 life.after(world.chance().between(Nanos.millis(20), Nanos.millis(150)), this::dial);
             }
         }
 
-        private void broke() {
+        private void connect(Life other) {
+            link = Optional.of(new ForwardLink(FrontEnd.this, world.network().link(this, other)));
+        }
+
+        @Override
+        public Life life() {
+            return life;
+        }
+
+        @Override
+        public void arrived(FromMirror message) {
+            world.plant().deliver(tenureOf(message.mirror()), message);
+        }
+
+        @Override
+        public void linkBroke(Link broken) {
             link = Optional.empty();
-            world.trace().add(life.server().id().name(), "lost its forwarding link to " + server);
-            forwarder.linked(server, false);
+            world.trace().add(life.server().id().name(), "lost its link to " + server);
+            world.plant().linked(FrontEnd.this, server, false);
             life.after(world.chance().between(Nanos.millis(1), Nanos.millis(150)), this::dial);
         }
     }

@@ -5,6 +5,8 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -19,13 +21,12 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** One process of a server, from its start to its end: its mirrors and its coordinators. */
 final class Life {
@@ -40,7 +41,8 @@ final class Life {
     private final World world;
     private final long nonce;
     private final Map<MirrorId, Mirror> mirrors = new HashMap<>();
-    private final Map<VolumeId, Seat> seats = new LinkedHashMap<>();
+    private final Tenures tenures;
+    private final ControlPlane control;
     private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
     private final FrontEnd frontEnd;
     private boolean frozen;
@@ -51,7 +53,9 @@ final class Life {
         this.server = server;
         this.world = server.world();
         this.nonce = nonce;
-        this.frontEnd = new FrontEnd(this);
+        this.tenures = new Tenures(this);
+        this.control = new SimulatedControl(this);
+        this.frontEnd = new FrontEnd(this, control);
     }
 
     Server server() {
@@ -112,7 +116,9 @@ final class Life {
                             world.plant().recovered(stored), world.setup().timing(), port));
             mirrors.put(stored.id(), port.mirror());
         }
+        frontEnd.begin();
         register();
+        after(world.chance().between(0, Nanos.seconds(1)), this::lookAfterVolumes);
         after(world.chance().between(0, Nanos.millis(400)), this::heartbeat);
         after(world.chance().between(0, Nanos.seconds(2)), this::dropUnplaced);
     }
@@ -140,11 +146,45 @@ final class Life {
                         this,
                         new Query.Heartbeat(server.id(), nonce, ABLE),
                         answer -> {
-                            if (answer instanceof Answer.Heard heard && !heard.registered()) {
-                                register();
+                            if (answer instanceof Answer.Heard heard) {
+                                heard(heard);
                             }
                         });
         after(world.chance().between(Nanos.millis(400), Nanos.millis(600)), this::heartbeat);
+    }
+
+    private void heard(Answer.Heard heard) {
+        if (!heard.registered()) {
+            register();
+        }
+        heard.snapshots().forEach(this::followPlan);
+    }
+
+    /** The rounds of a server: rows are read only of volumes for which there is a reason. */
+    private void lookAfterVolumes() {
+        frontEnd.leases().unsettled().forEach(this::followPlan);
+        eachListed(new Query.ListReplanned(server.id()), this::followPlan);
+        eachListed(new Query.ListNeglected(server.id()), id -> frontEnd.leases().host(id).care());
+        after(
+                world.chance().between(Nanos.millis(700), Nanos.millis(1300)),
+                this::lookAfterVolumes);
+    }
+
+    private void eachListed(Query query, Consumer<VolumeId> action) {
+        world.metadata()
+                .ask(
+                        this,
+                        query,
+                        answer -> {
+                            if (answer instanceof Answer.Volumes found) {
+                                found.volumes().forEach(row -> action.accept(row.id()));
+                            }
+                        });
+    }
+
+    private void followPlan(VolumeId volume) {
+        VolumeHost host = frontEnd.leases().host(volume);
+        control.read(volume, answer -> answer.flatMap(view -> view).ifPresent(host::replanned));
     }
 
     /** What the tables have placed here before and place no longer goes. */
@@ -176,7 +216,7 @@ final class Life {
     }
 
     private void keepSnapshots(MirrorId mirror, Answer.MirrorsOn placed) {
-        VolumeId volume = world.row(world.extentOf(mirror)).volume();
+        VolumeId volume = world.volumeOf(mirror);
         Set<SnapshotId> keep = placed.snapshots().getOrDefault(volume, Set.of());
         server.device()
                 .submit(
@@ -209,12 +249,8 @@ final class Life {
         mirror.received(link, message);
     }
 
-    Seat seat(VolumeId volume) {
-        return seats.computeIfAbsent(volume, v -> new Seat(this, world.volume(v)));
-    }
-
-    Collection<Seat> seats() {
-        return seats.values();
+    Tenures tenures() {
+        return tenures;
     }
 
     void freeze() {
@@ -230,7 +266,7 @@ final class Life {
 
     void end() {
         over = true;
-        seats.values().forEach(Seat::ended);
+        tenures.running().forEach(Tenure::ended);
         frontEnd.ended();
         world.clients().forEach(client -> client.died(this));
     }

@@ -6,7 +6,7 @@ import io.ashlar.dataplane.message.ToMirror;
 /** What somebody and the process that holds mirrors say to each other. */
 final class Link {
 
-    /** Who asks over it: a coordinator, or a reader of snapshots. */
+    /** Who asks over it: the coordinators of a process, or a reader of snapshots. */
     interface Owner {
         Life life();
 
@@ -20,6 +20,7 @@ final class Link {
     private final Owner owner;
     private final Life mirrors;
     private final Cable cable;
+    private Cable.End sharer = () -> {};
 
     Link(long id, Owner owner, Life mirrors, Network network) {
         this.id = id;
@@ -30,7 +31,18 @@ final class Link {
                         owner.life(),
                         () -> owner.linkBroke(this),
                         mirrors,
-                        () -> network.gone(this));
+                        () -> {
+                            network.gone(this);
+                            sharer.broke();
+                        });
+    }
+
+    /**
+     * Its cable, for other messages too; {@code farEnd} hears of the break at the mirrors' side.
+     */
+    Cable share(Cable.End farEnd) {
+        sharer = farEnd;
+        return cable;
     }
 
     long id() {

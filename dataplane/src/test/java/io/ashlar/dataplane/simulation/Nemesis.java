@@ -330,6 +330,13 @@ final class Nemesis {
         }
     }
 
+    /** The first order may only have the link to the successor made. */
+    private static void order(Tenure tenure, ServerId to) {
+        Runnable order = () -> tenure.host().handOver(tenure.epoch(), to);
+        order.run();
+        tenure.life().after(Nanos.millis(10), order);
+    }
+
     /** Only who hears the metadata group can be asked to. */
     private void handOver() {
         List<Tenure> tenures =
@@ -343,7 +350,7 @@ final class Nemesis {
                         if (toAnybody) {
                             tenure.coordinator().resign("nobody asks it to stay");
                         } else {
-                            tenure.seat().handOver(to);
+                            order(tenure, to);
                         }
                     });
         }

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.id.ServerId;
-import io.ashlar.dataplane.coordinator.OriginCopy;
 import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.message.FromHolder;
@@ -96,9 +95,24 @@ interface Plant {
         from.life().server().device().submit(from.id(), request, answer);
     }
 
-    /** A coordinator goes on copying what its volume inherits. */
-    default void copyOrigin(OriginCopy copy, Runnable copied) {
-        copy.tick();
+    /** Whether a coordinator copies what its volume inherits, now that the origin is to go. */
+    default boolean copiesOrigin(Tenure by) {
+        return true;
+    }
+
+    /** A process gives a lease back. */
+    default void release(Errand errand, Consumer<Answer> answer) {
+        errand.begin();
+    }
+
+    /** A client learns that its attachment is over. */
+    default void lost(Tenure at, Runnable tell) {
+        tell.run();
+    }
+
+    /** The link to a server came up or went down. */
+    default void linked(FrontEnd at, ServerId server, boolean up) {
+        at.leases().linked(server, up);
     }
 
     /** A coordinator proposes. */
@@ -116,10 +130,8 @@ interface Plant {
         return SnapshotGroup.reached(group, stage);
     }
 
-    /** A coordinator hears that they are. */
-    default void advanced(Tenure to, Command.AdvanceSnapshot step) {
-        to.coordinator().advanced(step);
-    }
+    /** A coordinator is about to hear that they are. */
+    default void advanced(Tenure to, Command.AdvanceSnapshot step) {}
 
     /** A coordinator gives a snapshot of several volumes up. */
     default void giveUp(Command.GiveUpSnapshot snapshot, Errand errand) {

@@ -63,7 +63,11 @@ enum PlantedBug {
     TRIM_FORGETS_VERSIONS("a trimmed block has no past", PlantsInSnapshots.TrimForgets::new),
     CHANGES_BEGIN_LATE("a snapshot's next change is missed", PlantsInSnapshots.SinceTheNext::new),
     CHANGES_OF_CLONE_FORGOTTEN("H28: nobody lists them", PlantsInClones.NoList::new),
-    ORIGIN_LEFT_EARLY("H29: not everything is copied", PlantsInClones.LeftEarly::new);
+    ORIGIN_LEFT_EARLY("H29: not everything is copied", PlantsInClones.LeftEarly::new),
+    LEASE_NOT_RELEASED("H13: a used epoch is not given back", PlantsInLeases.NotReleased::new),
+    CLIENTS_KEPT_AFTER_HANDOVER("attachments outlive their epoch", PlantsInLeases.ClientsKept::new),
+    HOLDER_NOT_SOUGHT("a refused lease is only asked for again", PlantsInLeases.HolderUnknown::new),
+    BROKEN_LINK_UNTOLD("sessions go on over a new link", PlantsInLeases.BreakUntold::new);
 
     private final String rule;
 

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.id.MirrorId;
-import io.ashlar.dataplane.coordinator.OriginCopy;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -53,8 +52,11 @@ final class PlantsInClones {
     /** The origin goes before everything is copied. */
     static final class LeftEarly implements Plant {
         @Override
-        public void copyOrigin(OriginCopy copy, Runnable copied) {
-            copied.run();
+        public boolean copiesOrigin(Tenure by) {
+            if (by.serves()) {
+                ModelOrigin.copied(by, _ -> by.coordinator().standsAlone());
+            }
+            return false;
         }
     }
 }

@@ -190,7 +190,6 @@ final class PlantsInSnapshots {
                                         step.epoch(),
                                         SnapshotGroup.Stage.READY));
             }
-            to.coordinator().advanced(step);
         }
     }
 

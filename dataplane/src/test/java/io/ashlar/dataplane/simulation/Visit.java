@@ -3,6 +3,7 @@ package io.ashlar.dataplane.simulation;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.forward.FailoverVolume;
 import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.Optional;
@@ -21,6 +22,8 @@ final class Visit {
     private final long number;
     private final FrontEnd at;
     private final Volume volume;
+    private final VolumeHost host;
+    private final FailoverVolume.Guide guide;
     private Optional<FailoverVolume> opened = Optional.empty();
     private Optional<FailoverVolume> open = Optional.empty();
     private long epoch;
@@ -37,6 +40,8 @@ final class Visit {
         this.number = number;
         this.at = at;
         this.volume = volume;
+        this.host = at.leases().host(volume.id());
+        this.guide = at.leases().guide(host, 0);
     }
 
     long number() {
@@ -67,21 +72,7 @@ final class Visit {
 
     /** Opens the volume; {@code then} hears whether that was possible. */
     void begin(Runnable then) {
-        new Search(
-                        at,
-                        volume,
-                        new Reply<>() {
-                            @Override
-                            public void done(Route route) {
-                                opened(route, then);
-                            }
-
-                            @Override
-                            public void failed(ErrorCode code, String message) {
-                                then.run();
-                            }
-                        })
-                .begin(Optional.empty());
+        guide.find(Optional.empty(), Reply.of(route -> opened(route, then), (_, _) -> then.run()));
     }
 
     private void opened(Route first, Runnable then) {
@@ -93,8 +84,8 @@ final class Visit {
         FailoverVolume made =
                 new FailoverVolume(
                         at.loop(),
-                        (lost, next) -> new Search(at, volume, noting(next)).begin(lost),
-                        at.unflushedWrites(volume.id()),
+                        (lost, next) -> guide.find(lost, noting(next)),
+                        host.unflushedWrites(),
                         note(first));
         made.onLost(() -> client.lost(this));
         made.onRollCall(this::leaveIfClosed);

@@ -44,6 +44,7 @@ final class World {
     private final List<Client> clients = new ArrayList<>();
     private final List<ExtentId> extents = new ArrayList<>();
     private final Map<MirrorId, LocationRow> locations = new HashMap<>();
+    private final Map<MirrorId, VolumeId> volumeOfMirror = new HashMap<>();
     private final Map<VolumeId, Volume> volumes = new LinkedHashMap<>();
     private final Map<Volume, Workload> workloads = new HashMap<>();
     private final Set<Volume> alone = new HashSet<>();
@@ -231,6 +232,10 @@ final class World {
         return location(mirror).extent();
     }
 
+    VolumeId volumeOf(MirrorId mirror) {
+        return volumeOfMirror.computeIfAbsent(mirror, id -> row(extentOf(id)).volume());
+    }
+
     int extentIndex(MirrorId mirror) {
         return extents.indexOf(extentOf(mirror));
     }
@@ -282,9 +287,7 @@ final class World {
         List<Tenure> all = new ArrayList<>(); // asked for at every answer: no streams
         for (Server server : serverList) {
             if (server.life().isPresent()) {
-                for (Seat seat : server.life().get().seats()) {
-                    seat.tenure().ifPresent(all::add);
-                }
+                server.life().get().tenures().running().forEach(all::add);
             }
         }
         return all;

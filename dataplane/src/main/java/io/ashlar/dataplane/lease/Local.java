@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.crypt.MasterKeys;
@@ -30,7 +30,7 @@ public record Local(
      *
      * @throws io.ashlar.common.error.StorageException {@code LOCKED} if its key cannot be unwrapped
      */
-    BlockCipher cipher(VolumeRow volume) {
+    public BlockCipher cipher(VolumeRow volume) {
         return volume.policy()
                 .key()
                 .map(key -> keys.unwrap(key, "volume '" + volume.name() + "'").cipher())

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.message.Timing;
 
@@ -21,11 +21,11 @@ final class CutOff {
     }
 
     /** Whether it has been so for too long; to be told now and then how it is. */
-    boolean lasts(boolean now, Timing timing) {
-        if (now && !cutOff) {
-            since = System.nanoTime();
+    boolean lasts(boolean still, Timing timing, long now) {
+        if (still && !cutOff) {
+            since = now;
         }
-        cutOff = now;
-        return now && System.nanoTime() - since > patience(timing);
+        cutOff = still;
+        return still && now - since > patience(timing);
     }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.metrics.Meaning;
@@ -16,7 +16,7 @@ public record VolumeReading(
         @Meaning("For how long clients have had to rest for the volume's limits, in all.")
                 double limitedSeconds) {
 
-    static VolumeReading of(boolean serving, long epoch, Redundancy now, long limitedNanos) {
+    public static VolumeReading of(boolean serving, long epoch, Redundancy now, long limitedNanos) {
         return new VolumeReading(
                 serving,
                 epoch,

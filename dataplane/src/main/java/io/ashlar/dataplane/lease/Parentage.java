@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.coordinator.OriginCopy;
 import java.util.function.Supplier;
@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Parentage implements AutoCloseable {
 
-    private final OriginBlocks origin;
+    private final OriginSource origin;
     private @Nullable OriginCopy copy;
     private boolean over;
 
-    Parentage(OriginBlocks origin) {
+    Parentage(OriginSource origin) {
         this.origin = origin;
     }
 
-    OriginBlocks origin() {
+    OriginSource origin() {
         return origin;
     }
 

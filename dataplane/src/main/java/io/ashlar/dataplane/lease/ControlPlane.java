@@ -1,10 +1,8 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.id.VolumeId;
-import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -32,22 +30,14 @@ public interface ControlPlane {
 
     /**
      * Asks once for the lease of a volume for this process; {@code HELD} if another server that is
-     * alive, or has not been gone for long enough, has it.
-     *
-     * @param usedEpoch the highest epoch that this process has used for it: a grant of that epoch
-     *     is returned and a new one asked for
+     * alive, or has not been gone for long enough, has it. A process that has the lease is granted
+     * the same epoch again.
      */
-    void acquire(VolumeId volume, long usedEpoch, Consumer<Answer> answer);
-
-    /** Who has the lease of a volume; nobody if it is free, or if that cannot be learnt now. */
-    void holder(VolumeId volume, Consumer<Optional<Holder>> holder);
+    void acquire(VolumeId volume, Consumer<Answer> answer);
 
     /**
      * The rows of a volume as they are now: none if there is no such volume. Empty if that cannot
      * be learnt now.
      */
     void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view);
-
-    /** A coordinator has something to tell, for metrics and logs. */
-    void noted(String volume, Note note);
 }

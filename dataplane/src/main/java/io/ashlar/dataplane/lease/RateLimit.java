@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.metadata.model.VolumeLimits;
 

@@ -1,23 +1,27 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.ByteAccess;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.VolumeRow;
 import io.netty.channel.EventLoop;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** A client's open volume, served by the coordinator on this server. */
 final class Attachment implements AttachedVolume {
 
+    private final LeaseContext context;
+    private final VolumeId volume;
     private final ExportInfo info;
-    private final EventLoop loop;
     private final ByteAccess bytes;
-    private final VolumeHost host;
+    private final Consumer<Attachment> onDetach;
     private final Optional<RateLimit> limit;
     private boolean held;
     private boolean lost;
@@ -26,22 +30,23 @@ final class Attachment implements AttachedVolume {
     private Optional<LongConsumer> onRest = Optional.empty();
 
     Attachment(
-            ExportInfo info,
-            EventLoop loop,
+            LeaseContext context,
+            VolumeRow row,
             ByteAccess bytes,
-            VolumeHost host,
-            Optional<RateLimit> limit) {
-        this.info = info;
-        this.loop = loop;
+            Optional<RateLimit> limit,
+            Consumer<Attachment> onDetach) {
+        this.context = context;
+        this.volume = row.id();
+        this.info = new ExportInfo(row.name(), row.sizeBytes(), Optional.of(volume));
         this.bytes = bytes;
-        this.host = host;
+        this.onDetach = onDetach;
         this.limit = limit;
     }
 
     /** Something is asked for: whoever asks too fast has to rest after it. */
     private void charge(long size) {
         if (limit.isPresent() && onRest.isPresent()) {
-            long rest = limit.get().charge(size, System.nanoTime());
+            long rest = limit.get().charge(size, context.now());
             if (rest > 0) {
                 onRest.get().accept(rest);
             }
@@ -60,7 +65,7 @@ final class Attachment implements AttachedVolume {
 
     @Override
     public EventLoop loop() {
-        return loop;
+        return context.port().loop();
     }
 
     @Override
@@ -112,7 +117,7 @@ final class Attachment implements AttachedVolume {
     @Override
     public void arrive(Reply<Done> reply) {
         if (!held) {
-            host.arrived(() -> bytes.settle(reply));
+            context.hostedSessions().arrived(volume, () -> bytes.settle(reply));
         }
     }
 
@@ -147,6 +152,6 @@ final class Attachment implements AttachedVolume {
 
     @Override
     public void detach() {
-        host.detached(this);
+        onDetach.accept(this);
     }
 }

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -20,7 +20,7 @@ import java.util.Set;
  */
 final class KeySearch {
 
-    private final Shard shard;
+    private final LeaseContext context;
     private final VolumeHost host;
     private final Queue<ServerId> others = new ArrayDeque<>();
     private final Reply<Route> reply;
@@ -28,18 +28,18 @@ final class KeySearch {
     private String message;
 
     /** {@code message} says what is missing here; it is the answer if it is missing everywhere. */
-    KeySearch(Shard shard, VolumeHost host, String message, Reply<Route> reply) {
-        this.shard = shard;
+    KeySearch(LeaseContext context, VolumeHost host, String message, Reply<Route> reply) {
+        this.context = context;
         this.host = host;
         this.message = message;
         this.reply = reply;
     }
 
     void begin() {
-        if (shard.forwarder().reaches(host.id())) {
-            shard.forwarder().open(host.id(), reply);
+        if (context.forwarder().reaches(host.id())) {
+            context.forwarder().open(host.id(), reply);
         } else {
-            shard.control().read(host.id(), view -> shard.execute(() -> found(view)));
+            context.control().read(host.id(), context.onLoop(this::found));
         }
     }
 
@@ -56,7 +56,7 @@ final class KeySearch {
                             .map(LocationRow::server)
                             .forEach(servers::add);
                 });
-        servers.remove(shard.local().server());
+        servers.remove(context.local().server());
         others.addAll(servers);
         next();
     }
@@ -67,7 +67,7 @@ final class KeySearch {
             reply.failed(code, message);
             return;
         }
-        shard.forwarder()
+        context.forwarder()
                 .open(
                         host.id(),
                         host.name(),

@@ -1,4 +1,4 @@
-package io.ashlar.dataplane.shard;
+package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
@@ -9,11 +9,9 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 
 /**
- * A client's way to a volume, sought until a deadline: here, if this server serves it or can have
+ * A client's route to a volume, sought until a deadline: here, if this server serves it or can have
  * the lease; else through the server that has it; and again, because a holder that is gone keeps
  * its lease until its session with the metadata group has expired. On the shard's loop.
  *
@@ -24,9 +22,9 @@ final class RouteSearch {
     /** A holder that died is replaced within its session, and the takeover after it is short. */
     private static final Duration PATIENCE = Duration.ofSeconds(8);
 
-    private static final long PAUSE_MILLIS = 100;
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
-    private final Shard shard;
+    private final LeaseContext context;
     private final VolumeHost host;
     private final long publication;
     private final Reply<Route> reply;
@@ -36,8 +34,8 @@ final class RouteSearch {
     private String message = "the metadata group does not answer";
 
     /** Of a client that names this publication of the volume, or 0 for none. */
-    RouteSearch(Shard shard, VolumeHost host, long publication, Reply<Route> reply) {
-        this.shard = shard;
+    RouteSearch(LeaseContext context, VolumeHost host, long publication, Reply<Route> reply) {
+        this.context = context;
         this.host = host;
         this.publication = publication;
         this.reply = reply;
@@ -46,21 +44,25 @@ final class RouteSearch {
     /**
      * Begins.
      *
-     * @param lost the way that the client had
+     * @param lost the route that the client had
      */
     void begin(Optional<Route> lost) {
-        Future<?> _ = shard.loop().schedule(this::giveUp, PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
-        if (!host.serving() && shard.forwarder().reaches(host.id())) {
-            shard.forwarder().open(host.id(), orElse((why, text) -> here()));
+        context.after(PATIENCE, this::giveUp);
+        if (!host.serving() && context.forwarder().reaches(host.id())) {
+            context.forwarder().open(host.id(), orElse((why, text) -> here()));
             return;
         }
         // Perhaps only the link broke: the metadata group need not be there to find that out (P9).
-        lost.map(Route::server).filter(shard::linkBroke).ifPresent(this::rejoin);
+        lost.map(Route::server).filter(this::linkBroke).ifPresent(this::rejoin);
         here();
     }
 
+    private boolean linkBroke(ServerId server) {
+        return !context.isSelf(server) && !context.port().up(server);
+    }
+
     private void rejoin(ServerId holder) {
-        shard.forwarder().rejoin(host.id(), host.name(), holder, orElse((why, text) -> {}));
+        context.forwarder().rejoin(host.id(), host.name(), holder, orElse((why, text) -> {}));
     }
 
     private void here() {
@@ -80,7 +82,7 @@ final class RouteSearch {
     /** Whoever has the key may serve the volume; if nobody has, that is the answer. */
     private void withKey(String locked) {
         new KeySearch(
-                        shard,
+                        context,
                         host,
                         locked,
                         orElse((why, text) -> {
@@ -97,19 +99,20 @@ final class RouteSearch {
     private void atHolder(String held) {
         if (!knocking) {
             knocking = true;
-            shard.control().holder(host.id(), found -> shard.execute(() -> knock(held, found)));
+            context.read(host.id(), view -> knock(held, view));
         }
         later(ErrorCode.HELD, held);
     }
 
-    private void knock(String held, Optional<Holder> found) {
+    private void knock(String held, Optional<VolumeView> found) {
         Optional<Holder> other =
-                found.filter(holder -> !holder.server().equals(shard.local().server()));
+                found.flatMap(view -> view.volume().lease().holder())
+                        .filter(holder -> !context.isSelf(holder.server()));
         if (answered || other.isEmpty()) {
             knocking = false; // let go in between
             return;
         }
-        shard.forwarder()
+        context.forwarder()
                 .open(
                         host.id(),
                         host.name(),
@@ -124,7 +127,7 @@ final class RouteSearch {
         code = why;
         message = text;
         if (!answered) {
-            Future<?> _ = shard.loop().schedule(this::here, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            context.after(PAUSE, this::here);
         }
     }
 
@@ -144,11 +147,7 @@ final class RouteSearch {
 
     /** The list of the epoch does not have the client. The tables know whether that is behind. */
     private void turnedAway(Otherwise otherwise) {
-        shard.control()
-                .read(
-                        host.id(),
-                        found ->
-                                shard.execute(() -> judge(found.flatMap(view -> view), otherwise)));
+        context.read(host.id(), view -> judge(view, otherwise));
     }
 
     private void judge(Optional<VolumeView> view, Otherwise otherwise) {
@@ -163,7 +162,7 @@ final class RouteSearch {
         otherwise.failed(ErrorCode.CONFLICT, text);
     }
 
-    /** What to do when a way is closed. */
+    /** What to do when a route is closed. */
     private interface Otherwise {
         void failed(ErrorCode code, String message);
     }

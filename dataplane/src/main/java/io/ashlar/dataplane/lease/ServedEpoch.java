@@ -1,0 +1,404 @@
+package io.ashlar.dataplane.lease;
+
+import io.ashlar.common.crypt.BlockCipher;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.coordinator.ByteAccess;
+import io.ashlar.dataplane.coordinator.CoordinatorPort;
+import io.ashlar.dataplane.coordinator.Note;
+import io.ashlar.dataplane.coordinator.OriginCopy;
+import io.ashlar.dataplane.coordinator.Redundancy;
+import io.ashlar.dataplane.coordinator.VolumeCoordinator;
+import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.volume.Admission;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.VolumeLimits;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * One epoch in which this server coordinates a volume: connects the coordinator with mirrors,
+ * clients and the metadata group, and ends it when nobody needs it. On the volume's loop.
+ *
+ * <p>Guarantees that no answer reaches the coordinator after it has stepped down.
+ */
+public final class ServedEpoch {
+
+    /** Who has the lease for it. */
+    interface Owner {
+
+        /** Of the volume, as last heard. */
+        String name();
+
+        /** Clients can attach. */
+        void serves();
+
+        /** The coordinator has stepped down; its clients have not been told. */
+        void ended(ServedEpoch epoch);
+    }
+
+    /** An idle coordinator keeps its lease this long, for the client that comes right back. */
+    private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final LeaseContext context;
+    private final LeaseWatcher watcher;
+    private final Owner owner;
+
+    /** As granted: size, policy and publications hold for the whole epoch. */
+    private final VolumeRow row;
+
+    private final VolumeCoordinator coordinator;
+    private final ByteAccess bytes;
+    private final CopyClaim copies;
+    private final Optional<Parentage> parentage;
+    private final Optional<RateLimit> limit;
+    private final CutOff cutOff = new CutOff();
+    private final Set<Attachment> attachments = new LinkedHashSet<>();
+
+    /** Every mirror whose answers come here. */
+    private final Set<MirrorId> mirrors = new HashSet<>();
+
+    /** Whether the takeover was completed; it stays so after the end. */
+    private boolean served;
+
+    /** Whether the coordinator has stepped down. */
+    private boolean over;
+
+    /** Whether a mirror was mended or brought back. */
+    private boolean mended;
+
+    /** When it last had a client or work of its own. */
+    private long neededAt;
+
+    ServedEpoch(
+            LeaseContext context,
+            LeaseWatcher watcher,
+            Owner owner,
+            long number,
+            VolumeView view,
+            BlockCipher cipher) {
+        this.context = context;
+        this.watcher = watcher;
+        this.owner = owner;
+        Local local = context.local();
+        long now = context.now();
+        row = view.volume();
+        copies = new CopyClaim(local.copies(), now);
+        parentage = row.origin().map(context.port()::open).map(Parentage::new);
+        coordinator =
+                new VolumeCoordinator(
+                        local.cluster(),
+                        number,
+                        view,
+                        local.server(),
+                        local.timing(),
+                        copies.budget(),
+                        new Port(),
+                        parentage.map(Parentage::origin));
+        bytes = new ByteAccess(coordinator, cipher);
+        VolumeLimits limits = row.policy().limits();
+        limit = limits.any() ? Optional.of(new RateLimit(limits, now)) : Optional.empty();
+        neededAt = now;
+    }
+
+    /** Which volume. */
+    public VolumeId volume() {
+        return row.id();
+    }
+
+    /** Of the volume. */
+    public String name() {
+        return owner.name();
+    }
+
+    /** Which epoch. */
+    public long number() {
+        return coordinator.epoch();
+    }
+
+    /** For displays and checkers. */
+    public VolumeCoordinator coordinator() {
+        return coordinator;
+    }
+
+    /** Whether clients are served now. */
+    public boolean serving() {
+        return served && !over;
+    }
+
+    /** How the volume stands, with this redundancy. */
+    public VolumeReading reading(Redundancy redundancy) {
+        return VolumeReading.of(
+                serving(), number(), redundancy, limit.map(RateLimit::rested).orElse(0L));
+    }
+
+    /** Whether a mirror got anything under it, or none needed anything. */
+    boolean useful() {
+        return mended
+                || (served && extents().allMatch(e -> e.inSync().size() == e.mirrors().size()));
+    }
+
+    private Stream<ExtentRow> extents() {
+        return coordinator.status().stream().map(VolumeCoordinator.ExtentStatus::row);
+    }
+
+    // ---- clients ----
+
+    /** Opens the volume; only while it is {@link #serving}. */
+    Route attach() {
+        Attachment attachment = new Attachment(context, row, bytes, limit, this::detached);
+        attachments.add(attachment);
+        return new Route(
+                watcher.attached(this, attachment),
+                context.local().server(),
+                number(),
+                extents().mapToLong(ExtentRow::lossyActivations).sum(),
+                extents().anyMatch(ExtentRow::lossUntold),
+                Admission.of(row.publications()));
+    }
+
+    private void detached(Attachment attachment) {
+        attachments.remove(attachment);
+        neededAt = context.now();
+    }
+
+    void callRoll() {
+        List.copyOf(attachments).forEach(Attachment::callRoll);
+    }
+
+    void holdAttachments() {
+        attachments.forEach(Attachment::hold);
+    }
+
+    void loseAttachments() {
+        List<Attachment> lost = List.copyOf(attachments);
+        attachments.clear();
+        lost.forEach(Attachment::lost);
+    }
+
+    // ---- mirrors ----
+
+    void begin(VolumeView view) {
+        watcher.began(this);
+        connect(view, Set.of());
+    }
+
+    private void connect(VolumeView view, Set<ServerId> known) {
+        view.extents().forEach(extent -> mirrors.addAll(extent.mirrors()));
+        mirrors.forEach(mirror -> context.receivers().put(mirror, this::received));
+        for (ServerId server : List.copyOf(coordinator.servers())) {
+            if (!known.contains(server)) {
+                link(server, context.isSelf(server) || context.port().want(server));
+            }
+        }
+    }
+
+    private void received(FromMirror message) {
+        guarded(() -> coordinator.received(message));
+    }
+
+    void linked(ServerId server, boolean up) {
+        if (coordinator.servers().contains(server)) {
+            if (up) {
+                cutOff.over(); // while all is well nobody asks how it is
+            }
+            link(server, up);
+        }
+    }
+
+    private void link(ServerId server, boolean up) {
+        // An older version loses the key that is to lie beside a mirror: it is as good as gone.
+        boolean able = row.policy().key().isEmpty() || context.port().keepsSnapshots(server);
+        guarded(() -> coordinator.link(server, up && able));
+    }
+
+    /** Whether no mirror has been reached for too long, though others may reach one. */
+    boolean staysCutOff(VolumeView view) {
+        return cutOff.lasts(coordinator.cutOff(view), context.local().timing(), context.now());
+    }
+
+    // ---- plans and time ----
+
+    void replanned(VolumeView view) {
+        if (view.volume().origin().isPresent()) {
+            parentage.ifPresent(Parentage::look);
+        } else {
+            guarded(this::standAlone);
+        }
+        if (view.volume().lease().epoch() == number() && view.volume().outgrown()) {
+            // An epoch has one size, one list of who may use the volume (H31), and one policy.
+            stepDown("it has changed");
+        }
+        Set<ServerId> known = new HashSet<>(coordinator.servers());
+        guarded(() -> coordinator.replanned(view));
+        if (!over) {
+            connect(view, known);
+        }
+    }
+
+    /** Time has passed; to be called every 25 ms or so. */
+    public void tick() {
+        guarded(this::goOn);
+    }
+
+    private void goOn() {
+        copies.renew(copying(), context.now());
+        coordinator.tick();
+        if (serving()) {
+            parentage.ifPresent(from -> from.tick(this::copyOfOrigin));
+        }
+        // A takeover may take longer than an idle lease is kept: what it is for begins after it.
+        if (!served || !attachments.isEmpty() || copying() || coordinator.takingSnapshots()) {
+            neededAt = context.now();
+        } else if (context.now() - neededAt > LINGER_NANOS) {
+            stepDown("nobody needs it");
+        }
+    }
+
+    /** Whether it copies to its mirrors what nobody asked for. */
+    private boolean copying() {
+        return coordinator.resyncing() || parentage.filter(Parentage::busy).isPresent();
+    }
+
+    private OriginCopy copyOfOrigin() {
+        return new OriginCopy(
+                bytes, row.sizeBytes(), copies.budget(), context::now, this::originCopied);
+    }
+
+    /** All that the volume inherited is on its own mirrors: the origin is told to go. */
+    private void originCopied() {
+        submit(
+                new Command.OriginCopied(volume(), number()),
+                answer -> {
+                    if (answer instanceof Answer.Done) {
+                        watcher.happened(this, "stands alone, everything inherited is copied");
+                        standAlone();
+                    }
+                });
+    }
+
+    private void standAlone() {
+        coordinator.standsAlone();
+        parentage.ifPresent(Parentage::close);
+    }
+
+    /** Ends the epoch, unless it has ended. */
+    public void stepDown(String why) {
+        coordinator.resign(why);
+    }
+
+    /**
+     * A broken invariant fences the volume: this epoch answers nothing more, the next may go on.
+     */
+    private void guarded(Runnable step) {
+        if (over) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            watcher.broke(this, e);
+            stepDown("a broken invariant: " + e);
+        }
+    }
+
+    private void submit(Command command, Consumer<Answer> then) {
+        context.control().submit(command, unlessOver(then));
+    }
+
+    private <T> Consumer<T> unlessOver(Consumer<T> then) {
+        return context.onLoop(answer -> guarded(() -> then.accept(answer)));
+    }
+
+    private final class Port implements CoordinatorPort {
+
+        @Override
+        public long now() {
+            return context.now();
+        }
+
+        @Override
+        public void send(ServerId server, ToMirror message) {
+            context.port().send(server, message);
+        }
+
+        @Override
+        public void propose(Command.MemberChange change) {
+            Consumer<Answer.MemberResult> then =
+                    unlessOver(result -> coordinator.changed(change, result));
+            context.control().propose(change, (_, result) -> then.accept(result));
+        }
+
+        @Override
+        public void taken(Command.SnapshotTaken snapshot) {
+            submit(
+                    snapshot,
+                    answer -> {
+                        if (answer instanceof Answer.Rejected rejected) {
+                            watcher.happened(
+                                    ServedEpoch.this,
+                                    "a snapshot is taken again: " + rejected.message());
+                            coordinator.notTaken(snapshot);
+                        }
+                    });
+        }
+
+        @Override
+        public void advance(Command.AdvanceSnapshot step) {
+            context.control().advance(step, unlessOver(answer -> advanced(step, answer)));
+        }
+
+        private void advanced(Command.AdvanceSnapshot step, Answer answer) {
+            if (answer instanceof Answer.Done) {
+                coordinator.advanced(step);
+            } else {
+                coordinator.givenUp(step);
+            }
+        }
+
+        @Override
+        public void giveUp(Command.GiveUpSnapshot snapshot) {
+            watcher.gaveUp(ServedEpoch.this, snapshot);
+            context.control().submit(snapshot, _ -> {});
+        }
+
+        @Override
+        public void serving() {
+            served = true;
+            watcher.happened(ServedEpoch.this, "serving under epoch " + number());
+            owner.serves();
+        }
+
+        @Override
+        public void resigned(String why) {
+            over = true;
+            watcher.ended(ServedEpoch.this, why);
+            copies.renew(false, now());
+            parentage.ifPresent(Parentage::close);
+            mirrors.forEach(context.receivers()::remove);
+            owner.ended(ServedEpoch.this);
+        }
+
+        @Override
+        public void noted(Note note) {
+            mended |=
+                    note instanceof Note.MemberAdded
+                            || note instanceof Note.BlocksCopied
+                            || note instanceof Note.BlockRepaired;
+            watcher.noted(ServedEpoch.this, note);
+        }
+    }
+}

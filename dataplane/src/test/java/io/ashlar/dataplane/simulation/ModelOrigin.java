@@ -1,0 +1,122 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.lease.OriginSource;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The origin of a volume as one of its coordinators has it: all of its units have one stamp. After
+ * a while it is to go, and the volume copies what it still has from there.
+ */
+final class ModelOrigin implements OriginSource {
+
+    private final Life life;
+    private final World world;
+    private final VolumeId clone;
+    private final long copiesFrom;
+
+    ModelOrigin(Life life, Origin origin) {
+        this.life = life;
+        this.world = life.server().world();
+        this.clone = origin.volume();
+        this.copiesFrom = world.agenda().now() + world.chance().between(0, Nanos.seconds(8));
+    }
+
+    @Override
+    public void read(long first, int count, Reply<Payload> reply) {
+        answer(
+                () -> {
+                    int units = count * Content.UNITS_PER_BLOCK;
+                    reply.done(Payload.of(Content.data(Content.INHERITED, units)));
+                },
+                reply);
+    }
+
+    @Override
+    public void survey(long first, int count, Reply<byte[]> reply) {
+        answer(
+                () -> {
+                    byte[] kinds = new byte[count];
+                    Arrays.fill(kinds, PageImage.DATA);
+                    reply.done(kinds);
+                },
+                reply);
+    }
+
+    private void answer(Runnable found, Reply<?> reply) {
+        Chance chance = world.chance();
+        boolean fails = chance.oneIn(30);
+        life.after(
+                chance.skewed(Nanos.micros(50), Nanos.millis(3)),
+                () -> {
+                    if (fails) {
+                        reply.failed(ErrorCode.UNAVAILABLE, "no server has it now");
+                    } else {
+                        found.run();
+                    }
+                });
+    }
+
+    @Override
+    public void look() {}
+
+    @Override
+    public boolean found() {
+        return true;
+    }
+
+    @Override
+    public boolean toCopy() {
+        boolean due = world.agenda().now() >= copiesFrom;
+        return due && world.plant().copiesOrigin(life.tenures().latest(clone));
+    }
+
+    @Override
+    public void close() {}
+
+    /** The tables of a run have no origins. Rows get one that bears the clone's own id. */
+    static VolumeView addTo(VolumeView view, World world) {
+        VolumeRow row = view.volume();
+        if (world.standsAlone(world.volume(row.id()))) {
+            return view;
+        }
+        Origin origin = new Origin(row.id(), new SnapshotId(1), 1);
+        return new VolumeView(
+                row.withOrigin(Optional.of(origin)),
+                view.extents(),
+                view.locations(),
+                view.servers(),
+                view.snapshots());
+    }
+
+    private static boolean allInSync(Tenure tenure) {
+        return tenure.volume().extents().stream()
+                .map(tenure.world()::row)
+                .allMatch(row -> row.inSync().containsAll(row.mirrors()));
+    }
+
+    /** The metadata group hears of it, and looks whether epoch and mirrors allow it. */
+    static void copied(Tenure tenure, Consumer<Answer> answer) {
+        World world = tenure.world();
+        world.agenda()
+                .after(
+                        world.chance().skewed(Nanos.millis(1), Nanos.seconds(1)),
+                        () -> {
+                            if (world.current(tenure) && allInSync(tenure)) {
+                                world.leavesOrigin(tenure.volume());
+                                tenure.life().after(0, () -> answer.accept(new Answer.Done()));
+                            }
+                        });
+    }
+}

@@ -1,0 +1,124 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * How the leases of one process reach the metadata group: by messages that get lost or come late.
+ */
+final class SimulatedControl implements ControlPlane {
+
+    private final Life life;
+    private final World world;
+
+    SimulatedControl(Life life) {
+        this.life = life;
+        this.world = life.server().world();
+    }
+
+    @Override
+    public void submit(Command command, Consumer<Answer> answer) {
+        Errand errand = new Errand(life, command, answer);
+        switch (command) {
+            case Command.OriginCopied copied ->
+                    ModelOrigin.copied(life.tenures().latest(copied.volume()), answer);
+            case Command.GiveUpSnapshot snapshot -> world.plant().giveUp(snapshot, errand);
+            case Command.ReleaseLease _ -> world.plant().release(errand, answer);
+            default -> errand.begin();
+        }
+    }
+
+    @Override
+    public void acquire(VolumeId volume, Consumer<Answer> answer) {
+        Command command = new Command.AcquireLease(volume, life.holder(), false);
+        new Errand(life, command, given -> answer.accept(withOrigin(given))).begin();
+    }
+
+    private Answer withOrigin(Answer answer) {
+        return answer instanceof Answer.LeaseGranted granted
+                ? new Answer.LeaseGranted(granted.epoch(), ModelOrigin.addTo(granted.view(), world))
+                : answer;
+    }
+
+    @Override
+    public void propose(
+            Command.MemberChange change,
+            BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {
+        Errand errand =
+                new Errand(
+                        life,
+                        new Command.ChangeMembers(List.of(change)),
+                        given -> {
+                            if (given instanceof Answer.MembersChanged changed) {
+                                answer.accept(change, changed.results().getFirst());
+                            }
+                        });
+        world.plant()
+                .propose(
+                        life.tenures().latest(world.row(change.extent()).volume()), change, errand);
+    }
+
+    @Override
+    public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {
+        Tenure from = life.tenures().latest(step.volume());
+        new Errand(life, step, given -> advanced(from, step, given, answer)).begin();
+    }
+
+    /** Asks until all are as far, or never will be. */
+    private void advanced(
+            Tenure from, Command.AdvanceSnapshot step, Answer last, Consumer<Answer> answer) {
+        if (from.over()
+                || !(last instanceof Answer.Snapshots(List<SnapshotRow> group))
+                || group.isEmpty()) {
+            answer.accept(new Answer.Rejected(ErrorCode.NOT_FOUND, "the snapshots were given up"));
+        } else if (world.plant().reached(group, step.stage())) {
+            world.plant().advanced(from, step);
+            answer.accept(new Answer.Done());
+        } else {
+            SnapshotId first = group.getFirst().group().orElseThrow().first();
+            ask(
+                    new Query.AwaitSnapshots(first, step.stage()),
+                    Nanos.millis(100),
+                    next -> advanced(from, step, next.orElse(last), answer));
+        }
+    }
+
+    @Override
+    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {
+        ask(
+                new Query.ReadVolume(volume),
+                Nanos.seconds(2),
+                answer -> view.accept(answer.map(this::viewIn)));
+    }
+
+    private Optional<VolumeView> viewIn(Answer answer) {
+        return answer instanceof Answer.Volume shown
+                ? Optional.of(ModelOrigin.addTo(shown.view(), world))
+                : Optional.empty();
+    }
+
+    /** Answers once: with nothing, if the metadata group has not in time. */
+    private void ask(Query query, long patience, Consumer<Optional<Answer>> then) {
+        AtomicBoolean answered = new AtomicBoolean();
+        Consumer<Optional<Answer>> once =
+                answer -> {
+                    if (!answered.getAndSet(true)) {
+                        then.accept(answer);
+                    }
+                };
+        world.metadata().ask(life, query, answer -> once.accept(Optional.of(answer)));
+        life.after(patience, () -> once.accept(Optional.empty()));
+    }
+}

@@ -1,0 +1,113 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.volume.Allocation;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.ExportInfo;
+import io.ashlar.dataplane.volume.Reply;
+import io.netty.channel.EventLoop;
+import java.util.List;
+
+/** Shows the checkers what a coordinator answers over one of its attachments. */
+final class WatchedVolume implements AttachedVolume {
+
+    private final Tenure tenure;
+    private final AttachedVolume volume;
+
+    WatchedVolume(Tenure tenure, AttachedVolume volume) {
+        this.tenure = tenure;
+        this.volume = volume;
+    }
+
+    @Override
+    public ExportInfo info() {
+        return volume.info();
+    }
+
+    @Override
+    public EventLoop loop() {
+        return volume.loop();
+    }
+
+    @Override
+    public void read(long offset, int length, Reply<byte[]> reply) {
+        volume.read(offset, length, watched(reply, () -> {}));
+    }
+
+    @Override
+    public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
+        int first = tenure.volume().unit(offset);
+        Op.Write op = new Op.Write(first, data.length / Content.UNIT, Content.stamp(data, 0), fua);
+        volume.write(offset, data, fua, watched(reply, () -> world().watch().executed(tenure, op)));
+    }
+
+    @Override
+    public void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply) {
+        volume.zero(offset, length, mayTrim, fua, watched(reply, () -> {}));
+    }
+
+    @Override
+    public void trim(long offset, long length, boolean fua, Reply<Done> reply) {
+        volume.trim(offset, length, fua, watched(reply, () -> {}));
+    }
+
+    @Override
+    public void flush(Reply<Done> reply) {
+        long begun = world().history().tick();
+        volume.flush(watched(reply, () -> world().watch().flushed(tenure, begun)));
+    }
+
+    @Override
+    public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
+        volume.allocation(offset, length, watched(reply, () -> {}));
+    }
+
+    private World world() {
+        return tenure.world();
+    }
+
+    private <T> Reply<T> watched(Reply<T> reply, Runnable onDone) {
+        return new Reply<>() {
+            @Override
+            public void done(T result) {
+                answers();
+                onDone.run();
+                reply.done(result);
+            }
+
+            @Override
+            public void failed(ErrorCode code, String message) {
+                answers();
+                reply.failed(code, message);
+            }
+        };
+    }
+
+    private void answers() {
+        world().watch().served(tenure);
+        if (tenure.over()) {
+            throw new Violation("P2 fencing", tenure + " answered after it had stepped down");
+        }
+    }
+
+    @Override
+    public void arrive(Reply<Done> reply) {
+        volume.arrive(reply);
+    }
+
+    @Override
+    public void onRollCall(Runnable action) {
+        volume.onRollCall(action);
+    }
+
+    @Override
+    public void onLost(Runnable action) {
+        volume.onLost(() -> world().plant().lost(tenure, action));
+    }
+
+    @Override
+    public void detach() {
+        volume.detach();
+    }
+}
