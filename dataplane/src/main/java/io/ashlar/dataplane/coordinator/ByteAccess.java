@@ -7,6 +7,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.Together;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -95,7 +96,9 @@ public final class ByteAccess {
                                 reply));
         for (long block : partial) {
             int at = (int) (block - first) << Blocks.SHIFT;
-            volume.read(block, 1, copyInto(block, merged, at, read.part()));
+            Consumer<Payload> keep =
+                    got -> System.arraycopy(cipher.open(block, got), 0, merged, at, Blocks.SIZE);
+            volume.read(block, 1, read.part(keep));
         }
     }
 
@@ -114,15 +117,6 @@ public final class ByteAccess {
                 reply.failed(code, message);
             }
         };
-    }
-
-    private Reply<Payload> copyInto(long block, byte[] merged, int at, Reply<Done> part) {
-        return Reply.then(
-                got -> {
-                    System.arraycopy(cipher.open(block, got), 0, merged, at, Blocks.SIZE);
-                    part.done(Done.DONE);
-                },
-                part);
     }
 
     /** Zeros bytes: whole blocks as a record without bytes, ragged ends as writes. */
@@ -172,7 +166,7 @@ public final class ByteAccess {
                 first,
                 first + count,
                 held ->
-                        volume.settle(
+                        volume.awaitCommits(
                                 first,
                                 count,
                                 locked(

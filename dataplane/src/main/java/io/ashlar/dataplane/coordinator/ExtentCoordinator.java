@@ -132,7 +132,7 @@ final class ExtentCoordinator implements Writes.Listener {
         if (undecided || !read.mirrors().containsAll(state.row().inSync())) {
             return;
         }
-        state.row(state.row().withPlan(read.mirrors(), read.retiring(), read.planVersion()));
+        state.setRow(state.row().withPlan(read.mirrors(), read.retiring(), read.planVersion()));
         found.forEach(state::add);
         forgetDropped();
         tick();
@@ -225,7 +225,7 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /** Answers when all changes of a range have committed that were asked for before. */
-    void settle(BlockRange range, Reply<byte[]> reply) {
+    void awaitCommits(BlockRange range, Reply<byte[]> reply) {
         whenActive(() -> reads.submit(PendingRead.ofOwnKinds(range, reply)));
     }
 
@@ -279,6 +279,7 @@ final class ExtentCoordinator implements Writes.Listener {
             stepDown("mirror " + peer.mirror() + " is under another lease, epoch " + accepted);
         } else if (message.conn() == peer.conn()) {
             received(peer, message.reply());
+            settle();
         }
     }
 
@@ -297,9 +298,6 @@ final class ExtentCoordinator implements Writes.Listener {
                     membership.heard();
                 }
                 writes.count(peer);
-                writes.roomTold();
-                resyncs.values().forEach(Resync::advance);
-                reads.advance();
             }
             case MirrorReply.Written written -> written(peer, written);
             case MirrorReply.Flushed flushed -> {
@@ -324,9 +322,7 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     private void changed(Peer peer, MirrorReply.Changed changed) {
-        if (inheritance.filter(own -> own.received(peer, changed, writes.lastSeq())).isPresent()) {
-            reads.advance();
-        } else {
+        if (inheritance.filter(own -> own.received(peer, changed, writes.lastSeq())).isEmpty()) {
             eachResync(resync -> resync.received(changed));
         }
     }
@@ -354,16 +350,20 @@ final class ExtentCoordinator implements Writes.Listener {
         writes.count(peer);
         if (phase == Phase.TAKING_OVER) {
             takeover.written();
-        } else {
-            committed();
         }
     }
 
-    private void committed() {
-        if (writes.commit()) {
-            reads.advance();
-            flushes.advance();
+    /**
+     * Ends every event: whatever waited goes on as far as it can. Handlers only note what has
+     * changed. Commits come first, because the other three wait for them.
+     */
+    private void settle() {
+        if (phase != Phase.ACTIVE) {
+            return;
         }
+        writes.commit();
+        reads.advance();
+        flushes.advance();
         if (!resyncs.isEmpty()) {
             eachResync(Resync::advance);
         }
@@ -411,8 +411,6 @@ final class ExtentCoordinator implements Writes.Listener {
         nothingIsStale(peer, peer.last());
         writes.resend(peer);
         flushes.resend(peer);
-        committed();
-        reads.advance();
     }
 
     private boolean lostSomething(Peer peer) {
@@ -456,8 +454,6 @@ final class ExtentCoordinator implements Writes.Listener {
                 resync.sourceLost(peer);
             }
         });
-        committed();
-        flushes.advance(); // one that was joining may no longer be required
     }
 
     private void resyncLater(Peer target) {
@@ -480,7 +476,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         if (change instanceof Command.RecordLossTold told) {
             if (result.applied()) {
-                state.row(state.row().withLossesTold(told.losses()));
+                state.setRow(state.row().withLossesTold(told.losses()));
             }
             return;
         }
@@ -492,7 +488,7 @@ final class ExtentCoordinator implements Writes.Listener {
             Peer added = state.peer(add.mirror());
             if (added != null) {
                 Optional.ofNullable(resyncs.remove(added)).ifPresent(Resync::over);
-                writes.receives(added, false);
+                writes.stopSending(added);
                 state.joinsNot(added);
                 if (!state.member(added)) {
                     added.reset(state.now());
@@ -506,9 +502,6 @@ final class ExtentCoordinator implements Writes.Listener {
             }
         }
         forgetDropped();
-        committed();
-        flushes.advance();
-        reads.advance();
         tick();
     }
 
@@ -517,7 +510,7 @@ final class ExtentCoordinator implements Writes.Listener {
             stepDown("the lease is under epoch " + result.leaseEpoch());
             return;
         }
-        state.row(result.row().getFirst());
+        state.setRow(result.row().getFirst());
         phase = Phase.ACTIVE;
         writes.begin(takeover.end().seq() + 1);
         for (Peer peer : state.peers()) {
@@ -558,7 +551,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    /** Time has passed. */
+    /** Time has passed, or a link, plan or set has changed. */
     void tick() {
         switch (phase) {
             case TAKING_OVER -> {
@@ -576,13 +569,14 @@ final class ExtentCoordinator implements Writes.Listener {
                 inheritance.ifPresent(Inheritance::advance);
                 reads.tick();
                 membership.removeIfDue();
-                eachResync(this::advance);
+                eachResync(this::watch);
+                settle();
             }
             case DOWN -> {}
         }
     }
 
-    private void advance(Resync resync) {
+    private void watch(Resync resync) {
         if (resync.outOfRoom()) {
             membership.foundFull(resync.target());
             resync.target().failed(state.now());
@@ -592,7 +586,6 @@ final class ExtentCoordinator implements Writes.Listener {
             sessionOver(resync.target());
         } else {
             resync.giveUpLateFetches();
-            resync.advance();
         }
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the parts of one extent's coordinator share: the extent's row as last known, the mirrors,
- * and who is required. Holds no rule of its own.
+ * and which of them are required, wanted or may be created.
  */
 final class ExtentState {
 
@@ -64,7 +64,7 @@ final class ExtentState {
         return row;
     }
 
-    void row(ExtentRow next) {
+    void setRow(ExtentRow next) {
         row = next;
         updateRequired();
     }

@@ -2,8 +2,8 @@ package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
-import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.Together;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -54,15 +54,7 @@ final class Gathering {
             BiConsumer<Layout.Piece, T> into,
             Together<T> all) {
         for (Layout.Piece piece : pieces) {
-            Reply<Done> answered = all.part();
-            part.ask(
-                    piece,
-                    Reply.then(
-                            got -> {
-                                into.accept(piece, got);
-                                answered.done(Done.DONE);
-                            },
-                            answered));
+            part.ask(piece, all.part(got -> into.accept(piece, got)));
         }
     }
 }

@@ -106,14 +106,14 @@ final class Membership {
                 leaving.remove(peer.mirror());
                 continue;
             }
-            if (!othersHoldEverything(peer)) {
+            if (!othersHoldEverything(peer, why.get())) {
                 continue;
             }
             Due due = leaving.get(peer.mirror());
             if (due == null || due.why() != why.get()) {
                 leaving.put(peer.mirror(), new Due(why.get(), state.now()));
                 others(peer).filter(Peer::ready).forEach(o -> state.ask(o, writes.committed()));
-            } else if (others(peer).anyMatch(other -> remains(other, due.since()))) {
+            } else if (others(peer).anyMatch(other -> remains(other, due))) {
                 remove(peer, due.why());
                 return;
             }
@@ -131,8 +131,10 @@ final class Membership {
         return state.required().stream().filter(peer -> peer != leaver);
     }
 
-    private boolean remains(Peer peer, long since) {
-        return state.member(peer) && holdsEverything(peer) && peer.heardSince(since);
+    private boolean remains(Peer peer, Due due) {
+        return state.member(peer)
+                && holdsEverything(peer, due.why())
+                && peer.heardSince(due.since());
     }
 
     private void remove(Peer peer, LeaveReason why) {
@@ -176,7 +178,7 @@ final class Membership {
                 if (slow(peer, now)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
-                // A copy more was made first: redundancy is never lowered by a move.
+                // Only when its replacement is in sync: a move never lowers redundancy.
                 yield state.retiring(peer) && state.enoughStay()
                         ? Optional.of(LeaveReason.RETIRING)
                         : Optional.empty();
@@ -198,13 +200,13 @@ final class Membership {
      * that was right (H20). Others that are due to leave themselves are no reason to keep it: two
      * mirrors lost at once would else keep each other in the set for ever.
      */
-    private boolean othersHoldEverything(Peer leaving) {
+    private boolean othersHoldEverything(Peer leaving, LeaveReason why) {
         boolean someoneDoes = false;
         for (Peer peer : state.required()) {
             if (peer == leaving) {
                 continue;
             }
-            if (holdsEverything(peer)) {
+            if (holdsEverything(peer, why)) {
                 someoneDoes |= state.member(peer); // one that joins may yet fail to
             } else if (!state.member(peer) || whyRemove(peer).isEmpty()) {
                 return false;
@@ -214,12 +216,17 @@ final class Membership {
     }
 
     /** Its promise holds: after a sleep of this coordinator it has been heard again. */
-    private boolean holdsEverything(Peer peer) {
+    private boolean holdsEverything(Peer peer, LeaveReason why) {
         return peer.ready()
                 && !peer.suspect()
-                && writes.hasAll(peer)
+                && (why == LeaveReason.RETIRING ? keepsUp(peer) : writes.hasAll(peer))
                 && peer.promiseHolds(state.now())
                 && peer.silentFor(state.now()) <= state.timing.stallLimit();
+    }
+
+    /** A mirror that retires holds no write up, so some write may be on its way at every look. */
+    private boolean keepsUp(Peer peer) {
+        return state.now() - writes.lacksSince(peer) <= state.timing.stallLimit();
     }
 
     private void propose(Command.MemberChange change) {
@@ -245,7 +252,7 @@ final class Membership {
         proposed = null;
         ExtentRow before = state.row();
         ExtentRow after = result.row().getFirst();
-        state.row(after);
+        state.setRow(after);
         for (Peer peer : state.peers()) {
             boolean was = before.inSync().contains(peer.mirror());
             boolean is = after.inSync().contains(peer.mirror());

@@ -37,16 +37,35 @@ public final class OriginCopy {
     private final CopyBudget budget;
     private final LongSupplier clock;
     private final Runnable copied;
+
+    /** Whether {@link #tick} is running; an answer within it does not enter it again. */
     private boolean going;
+
+    /** Whether a request is unanswered; there is one at most. */
     private boolean underWay;
+
+    /** Nothing is asked for before then. */
     private long pausesUntil;
 
+    /** Whether the first pass is over, which only counts. */
     private boolean counted;
+
+    /** Whether this pass has skipped a page, so that all begins again. */
     private boolean unreadable;
+
+    /** Blocks that were counted and are not copied yet. */
     private long left;
+
+    /** The first block that this pass has not dealt with. */
     private long next;
+
+    /** Inherited data in the range surveyed last, counted from its first block. */
     private BitSet found = new BitSet();
+
+    /** The first block of that range. */
     private long foundFrom;
+
+    /** The block behind it. */
     private long foundTo;
 
     /**

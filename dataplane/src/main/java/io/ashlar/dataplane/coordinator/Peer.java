@@ -28,28 +28,71 @@ final class Peer {
     private record Ask(long id, long queuedAt) {}
 
     private final LocationRow location;
+
+    /** Whether the mirror is on the coordinator's own server. */
     private final boolean local;
+
+    /** Whether its server's session was alive when the lease was granted. */
     private final boolean expected;
+
+    /** Unanswered in this session, oldest first. */
     private final ArrayDeque<Ask> asks = new ArrayDeque<>();
 
+    /** Of the session; each change forgets its asks and reads. */
     private State state = State.NONE;
+
+    /** Whether the link to its server is up; without it there is no session. */
     private boolean linkUp;
+
+    /** The number of the latest session; it only grows. Answers with another are dropped. */
     private long conn;
+
+    /** When {@link #state} was last set. */
     private long stateSince;
+
+    /** The end of its journal, as of the last {@code Fenced}. */
     private Position last = Position.START;
+
+    /** Whether it may have lost unflushed changes; until it is activated or resynced. */
     private boolean suspect;
+
+    /** Blocks that an earlier resync left to copy, as of the last {@code Fenced}. */
     private BlockSet stale = new BlockSet();
+
+    /** Every change up to this seq is appended there. Only a fence or a resync sets it back. */
     private long acked;
+
+    /** Until when its promise is relied on; it only grows, and outlives sessions. */
     private long promisedUntil;
+
+    /** Whether it has ever promised, so that {@link #promisedUntil} is a time. */
     private boolean promised;
+
+    /** When a promise was last asked for; long ago in a new session. */
     private long askedAt;
+
+    /** Whether it has answered an ask in this session, so that {@link #heardAt} is a time. */
     private boolean heard;
+
+    /** When the latest ask that it answered was sent. */
     private long heardAt;
+
+    /** The id of the next ask; never used twice. */
     private long nextAsk = 1;
+
+    /** What its device last said that it has room for; unbounded before. */
     private long roomBytes = Long.MAX_VALUE;
+
+    /** Bytes of that room which unacknowledged changes take; exact only while room is scarce. */
     private long onItsWay;
+
+    /** Reads without an answer in this session. */
     private int reading;
+
+    /** Whether a read was ever taken from it, so that {@link #dawdledAt} is a time. */
     private boolean dawdled;
+
+    /** When a read last went elsewhere because it had waited here. */
     private long dawdledAt;
 
     /** Its sessions have numbers above {@code connsAbove}. */
@@ -184,7 +227,7 @@ final class Peer {
         return onItsWay;
     }
 
-    void onItsWay(long bytes) {
+    void setOnItsWay(long bytes) {
         onItsWay = bytes;
     }
 
@@ -236,8 +279,12 @@ final class Peer {
         return reading;
     }
 
-    void reading(int change) {
-        reading = Math.max(0, reading + change);
+    void readSent() {
+        reading++;
+    }
+
+    void readEnded() {
+        reading = Math.max(0, reading - 1);
     }
 
     /** A read was taken elsewhere because it had waited there for too long. */

@@ -33,10 +33,20 @@ final class Reads {
     private final ExtentState state;
     private final Writes writes;
     private final Optional<Inheritance> inheritance;
+
+    /** Reads that a mirror is to answer, by request id. */
     private final Map<Long, PendingRead> sent = new HashMap<>();
+
+    /** Blocks that are being read for a repair; at most {@link #MAX_MENDING}. */
     private final Set<Long> mending = new HashSet<>();
+
+    /** Reads that the origin is to answer. */
     private final Set<PendingRead> inheriting = new HashSet<>();
+
+    /** Reads that wait for a commit, a promise or a source, in order. */
     private List<PendingRead> waiting = new ArrayList<>();
+
+    /** Whether the coordinator has stepped down. */
     private boolean over;
 
     Reads(ExtentState state, Writes writes, Optional<Inheritance> inheritance) {
@@ -159,7 +169,7 @@ final class Reads {
 
     private void recall(PendingRead read) {
         if (sent.values().remove(read)) {
-            read.peer().reading(-1);
+            read.peer().readEnded();
         }
         read.unsent();
     }
@@ -194,7 +204,7 @@ final class Reads {
         Peer peer = source.get();
         long id = state.nextRequest();
         read.sentTo(peer, state.now());
-        peer.reading(1);
+        peer.readSent();
         sent.put(id, read);
         state.send(
                 peer,
@@ -273,7 +283,7 @@ final class Reads {
     private @Nullable PendingRead take(Peer peer, long id) {
         PendingRead read = sent.remove(id);
         if (read != null) {
-            peer.reading(-1);
+            peer.readEnded();
             if (!state.member(peer)) {
                 read.unsent();
                 advance(read);
@@ -364,7 +374,6 @@ final class Reads {
             }
             return late;
         });
-        advance();
     }
 
     /** Whether a member could supply it that was not asked for it in vain yet. */
@@ -388,7 +397,7 @@ final class Reads {
                     return moved;
                 });
         for (PendingRead read : again) {
-            read.peer().reading(-1);
+            read.peer().readEnded();
             read.unsent();
             advance(read);
         }

@@ -77,30 +77,70 @@ final class Resync {
     private final ResyncThrottle throttle;
     private final Peer target;
 
+    /** It only goes forward; after a failure a new resync begins. */
     private Step step = Step.LISTING;
+
+    /** Blocks that are still to be sent to the target, without those put off. */
     private final BlockSet stale;
+
+    /** The id of the request for what the target changed after the shared seq. */
     private long listAtTarget;
+
+    /** The id of the same request to {@link #listSource}. */
     private long listAtSource;
+
+    /** The id of the request for the source's snapshots; 0 if there can be none. */
     private long listOfCuts;
+
+    /** How many of these are unanswered; copying begins at 0. */
     private int listsToCome = 2;
 
     /** The extent's snapshots, in order, as far as they are known here. */
     private final List<Cut> cuts = new ArrayList<>();
 
+    /** Reads at members, by request id. The page of each is locked. */
     private final Map<Long, Fetch> fetching = new HashMap<>();
+
+    /** Pages whose lock this resync holds or waits for. */
     private final Set<Integer> locked = new HashSet<>();
+
+    /** Ids of the start and the copies that the target has not acknowledged. */
     private final Set<Long> copying = new HashSet<>();
+
+    /** What members could not read lately, and are not asked for. */
     private final Unreadable unreadable = new Unreadable();
+
+    /** Stale blocks for which the target had no room; they are copied last. */
     private final BlockSet putOff = new BlockSet();
+
+    /** Whether blocks are sent whatever room the target has told of. */
     private boolean lastResort;
+
+    /** Clients' writes on their way to the target, oldest first. */
     private final ArrayDeque<UnderWay> underWay = new ArrayDeque<>();
+
+    /** The sum of their bytes. */
     private long bytesUnderWay;
+
+    /** When the target was last seen to lag behind them; at first, when the resync began. */
     private long laggedAt;
+
+    /** The last seq before the target got every change; it joins only once that is committed. */
     private long startSeq;
+
+    /** The id of the flush of what was copied; 0 until it is sent. */
     private long syncRequest;
+
+    /** Whether the target has answered that flush. */
     private boolean synced;
+
+    /** The id of {@code JoinReady}; 0 until it is sent. */
     private long joinRequest;
+
+    /** Whether the target has answered it, and may be proposed. */
     private boolean ready;
+
+    /** The member that lists what changed; null before {@link #begin}. */
     private @Nullable Peer listSource;
 
     Resync(
@@ -204,7 +244,7 @@ final class Resync {
                 new MirrorRequest.StartResync(id, start, new BlockSet(stale), cutsAtTarget()));
         target.startedAt(start.seq());
         startSeq = start.seq();
-        writes.receives(target, true);
+        writes.startSending(target);
         state.port.noted(new Note.ResyncStarted(state.extent(), target.mirror(), stale.size()));
         advance();
     }
@@ -494,7 +534,7 @@ final class Resync {
     /** Gives up; the target keeps what was copied and what is noted as stale. */
     void abandon() {
         over();
-        writes.receives(target, false);
+        writes.stopSending(target);
         if (step == Step.JOINING) {
             state.joinsNot(target);
         }

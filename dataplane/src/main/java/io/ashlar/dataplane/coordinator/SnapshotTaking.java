@@ -6,6 +6,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.Together;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.SnapshotGroup;

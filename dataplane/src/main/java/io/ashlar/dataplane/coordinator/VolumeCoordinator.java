@@ -15,6 +15,7 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.Together;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
@@ -217,11 +218,11 @@ public final class VolumeCoordinator {
     }
 
     /** Answers when all changes of a range have committed that were asked for before. */
-    void settle(long first, int count, Reply<byte[]> reply) {
+    void awaitCommits(long first, int count, Reply<byte[]> reply) {
         Gathering.kinds(
                 layout.cut(first, count, ZERO_BLOCKS),
                 count,
-                (piece, part) -> extent(piece).settle(piece.range(), part),
+                (piece, part) -> extent(piece).awaitCommits(piece.range(), part),
                 reply);
     }
 

@@ -46,13 +46,29 @@ final class Writes {
 
     private final ExtentState state;
     private final Listener listener;
+
+    /** Changes with a seq above {@link #committed}, in order and without a gap. */
     private final ArrayDeque<OpenWrite> open = new ArrayDeque<>();
+
+    /** Pages that a resync copies, or waits to. */
     private final Map<Integer, PageLock> locks = new HashMap<>();
+
+    /** Resync targets that have been sent every change since their start. */
     private final Set<Peer> receiving = new HashSet<>();
+
+    /** Changes without a seq, in the order in which they came. */
     private List<Queued> queued = new ArrayList<>();
+
+    /** Whether one of them waits for news of a device's room. */
     private boolean awaitsRoom;
+
+    /** Whether all changes queue, for a snapshot of several volumes. */
     private boolean holds;
+
+    /** Of the next change; none is given twice in an epoch. */
     private long nextSeq = 1;
+
+    /** Every change up to this seq is on every required mirror, and answered. */
     private long committed;
 
     Writes(ExtentState state, Listener listener) {
@@ -128,7 +144,7 @@ final class Writes {
         if (locks.isEmpty() && queued.isEmpty()) {
             return false;
         }
-        // Behind one that waits for room none with less to write overtakes it for ever.
+        // Data queues behind a write that waits for room: smaller writes would starve it.
         return (awaitsRoom && change instanceof Change.Data)
                 || locked(change.range())
                 || queued(change.range());
@@ -138,13 +154,6 @@ final class Writes {
     void hold(boolean on) {
         holds = on;
         if (!on) {
-            resume();
-        }
-    }
-
-    /** Room may have come: takes up what waits for it. */
-    void roomTold() {
-        if (awaitsRoom) {
             resume();
         }
     }
@@ -180,8 +189,8 @@ final class Writes {
         MirrorRequest.Write write = new MirrorRequest.Write(record);
         long cost = SpaceCheck.cost(change);
         for (Peer peer : state.peers()) {
-            if (receives(peer, cost)) {
-                peer.onItsWay(peer.onItsWay() + cost);
+            if (admit(peer, cost)) {
+                peer.setOnItsWay(peer.onItsWay() + cost);
                 if (peer.ready()) {
                     state.send(peer, write);
                 }
@@ -194,7 +203,7 @@ final class Writes {
      * A mirror that is not required receives changes only while its resync says so, and its device
      * has room: what another mirror's clients write is no reason to fill it to the brim.
      */
-    private boolean receives(Peer peer, long cost) {
+    private boolean admit(Peer peer, long cost) {
         if (state.required(peer)) {
             return true;
         }
@@ -209,12 +218,12 @@ final class Writes {
         return receiving.contains(target);
     }
 
-    void receives(Peer target, boolean yes) {
-        if (yes) {
-            receiving.add(target);
-        } else {
-            receiving.remove(target);
-        }
+    void startSending(Peer target) {
+        receiving.add(target);
+    }
+
+    void stopSending(Peer target) {
+        receiving.remove(target);
     }
 
     /** A mirror has told its room anew: counts what is on its way there, if that matters. */
@@ -226,7 +235,7 @@ final class Writes {
                         write.seq() > peer.acked() ? SpaceCheck.cost(write.record().change()) : 0;
             }
         }
-        peer.onItsWay(onItsWay);
+        peer.setOnItsWay(onItsWay);
     }
 
     /** Sends a member whose session is new what it does not have. */
@@ -238,8 +247,8 @@ final class Writes {
         }
     }
 
-    /** Commits and answers what every required mirror has; true if anything was. */
-    boolean commit() {
+    /** Commits and answers what every required mirror has. */
+    void commit() {
         long everywhere = Long.MAX_VALUE;
         for (Peer peer : state.required()) {
             everywhere = Math.min(everywhere, peer.acked());
@@ -255,8 +264,9 @@ final class Writes {
         if (any) {
             grantLocks();
         }
-        roomTold();
-        return any;
+        if (awaitsRoom) {
+            resume(); // room may have come
+        }
     }
 
     /** Whether {@code peer} has every open write. */

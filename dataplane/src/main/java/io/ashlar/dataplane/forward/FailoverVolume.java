@@ -17,29 +17,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * A client's open volume that outlives the ways on which it is served. When a way is lost, the next
- * one is sought, and every request without an answer is asked again there, in order. If none is
- * found in time, or a way answers nothing again and again, the attachment is lost. On the volume's
- * loop.
+ * A client's open volume that outlives the routes on which it is served. When a route is lost, the
+ * next one is sought, and every request without an answer is asked again there, in order. If none
+ * is found in time, or a route answers nothing again and again, the attachment is lost. On the
+ * volume's loop.
  *
  * <p>Guarantees that a request is asked again only where its older self can take effect no more
  * (PROTOCOL.md, "Forwarding"; H17): under a later epoch, which fences the earlier one at every
  * mirror before it serves, or in a later session of the same epoch, which begins when the earlier
- * one is finished. What a way answers after its loss is discarded: the request is under way
+ * one is finished. What a route answers after its loss is discarded: the request is under way
  * elsewhere.
  */
 public final class FailoverVolume implements AttachedVolume {
 
-    /** Finds ways to the volume. */
+    /** Finds routes to the volume. */
     public interface Guide {
 
-        /** Replies with a way, or with a failure when it has looked for long enough. */
+        /** Replies with a route, or with a failure when it has looked for long enough. */
         void find(Optional<Route> lost, Reply<Route> reply);
     }
 
     /**
-     * How long a request may stay without an answer for want of a way: longer than any takeover on
-     * a busy machine, and short enough for a client to try another server.
+     * How long a request may stay without an answer for want of a route: longer than any takeover
+     * on a busy machine, and short enough for a client to try another server.
      */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -50,21 +50,39 @@ public final class FailoverVolume implements AttachedVolume {
     private final UnflushedWrites unflushedWrites;
     private final PendingRequests pending = new PendingRequests(this::answered);
 
+    /** As the latest route told it. */
     private ExportInfo info;
+
+    /** The latest; its epoch never goes back. */
     private Route route;
+
+    /** Whether that route is lost, so that requests only queue. */
     private boolean lost;
+
+    /** Whether the attachment has ended, for good. */
     private boolean over;
+
+    /** Whether the client is going, so that no other route is sought. */
     private boolean leaving;
+
+    /** Whether the next flush fails, to tell of lost writes (P5). */
     private boolean tellOfLoss;
-    private boolean hadDebt;
+
+    /** Whether this server's clients had unflushed writes when the route was lost. */
+    private boolean hadUnflushed;
+
+    /** Whether anything was answered since the last loss; if not, the next search pauses first. */
     private boolean answeredSinceLoss = true;
+
+    /** Ends the attachment; runs from a loss until the next answer. */
     private Optional<Future<?>> limit = Optional.empty();
+
     private Runnable onLost = () -> {};
     private Runnable look = () -> {};
     private LongConsumer onRest = nanos -> {};
 
     /**
-     * Begins on a way that has just been found.
+     * Begins on a route that has just been found.
      *
      * @param unflushedWrites shared by all of the volume's clients at this server
      */
@@ -128,32 +146,23 @@ public final class FailoverVolume implements AttachedVolume {
     @Override
     public void flush(Reply<Done> reply) {
         long mark = unflushedWrites.mark();
-        ask(
-                AttachedVolume::flush,
-                new Reply<>() {
-                    @Override
-                    public void done(Done done) {
-                        unflushedWrites.settle(mark);
-                        if (tellOfLoss) {
-                            tellOfLoss = false;
-                            reply.failed(
-                                    ErrorCode.LOST_UNFLUSHED,
-                                    "writes were lost, with the power of every mirror or by an"
-                                            + " operator's override");
-                        } else {
-                            reply.done(done);
-                        }
-                    }
-
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        reply.failed(code, message);
-                    }
-                },
-                false);
+        ask(AttachedVolume::flush, Reply.then(_ -> flushed(mark, reply), reply), false);
     }
 
-    /** Asked again on every way until it is answered, as any request. */
+    private void flushed(long mark, Reply<Done> reply) {
+        unflushedWrites.settle(mark);
+        if (tellOfLoss) {
+            tellOfLoss = false;
+            reply.failed(
+                    ErrorCode.LOST_UNFLUSHED,
+                    "writes were lost, with the power of every mirror or by an"
+                            + " operator's override");
+        } else {
+            reply.done(Done.DONE);
+        }
+    }
+
+    /** Asked again on every route until it is answered, as any request. */
     @Override
     public void arrive(Reply<Done> reply) {
         ask(AttachedVolume::arrive, reply, false);
@@ -180,8 +189,8 @@ public final class FailoverVolume implements AttachedVolume {
         }
     }
 
-    private void answered(boolean leavesDebt) {
-        if (leavesDebt) {
+    private void answered(boolean unflushed) {
+        if (unflushed) {
             unflushedWrites.acknowledge();
         }
         if (!answeredSinceLoss) {
@@ -195,7 +204,7 @@ public final class FailoverVolume implements AttachedVolume {
             return;
         }
         lost = true;
-        hadDebt |= unflushedWrites.outstanding();
+        hadUnflushed |= unflushedWrites.outstanding();
         if (leaving) {
             giveUp();
             return;
@@ -223,23 +232,15 @@ public final class FailoverVolume implements AttachedVolume {
         if (over) {
             return;
         }
-        guide.find(
-                Optional.of(route),
-                new Reply<>() {
-                    @Override
-                    public void done(Route next) {
-                        found(next);
-                    }
+        guide.find(Optional.of(route), Reply.of(this::found, (code, _) -> notFound(code)));
+    }
 
-                    @Override
-                    public void failed(ErrorCode code, String message) {
-                        if (code == ErrorCode.FENCED) {
-                            giveUp(); // the client may not use the volume any more (H31)
-                        } else {
-                            seekLater();
-                        }
-                    }
-                });
+    private void notFound(ErrorCode code) {
+        if (code == ErrorCode.FENCED) {
+            giveUp(); // the client may not use the volume any more (H31)
+        } else {
+            seekLater();
+        }
     }
 
     private void found(Route next) {
@@ -253,9 +254,9 @@ public final class FailoverVolume implements AttachedVolume {
             seekLater();
             return;
         }
-        // A client without a debt here may have one from another server, which it came from.
-        tellOfLoss |= next.losses() > route.losses() && (hadDebt || next.untold());
-        hadDebt = false;
+        // A client may also have unflushed writes from the server that it came from.
+        tellOfLoss |= next.losses() > route.losses() && (hadUnflushed || next.untold());
+        hadUnflushed = false;
         route = next;
         info = next.volume().info(); // the volume may have grown
         lost = false;
@@ -309,9 +310,9 @@ public final class FailoverVolume implements AttachedVolume {
     @Override
     public void detach() {
         if (!over) {
-            boolean wayless = lost;
+            boolean routeless = lost;
             end();
-            if (wayless) {
+            if (routeless) {
                 pending.abandon();
             }
         }

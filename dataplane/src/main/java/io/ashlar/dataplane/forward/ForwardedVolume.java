@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.forward;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.volume.Allocation;
@@ -8,10 +7,10 @@ import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.dataplane.volume.Together;
 import io.netty.channel.EventLoop;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -48,29 +47,18 @@ final class ForwardedVolume implements AttachedVolume {
 
     @Override
     public void read(long offset, int length, Reply<byte[]> reply) {
-        List<Pieces.Piece> pieces = Pieces.of(offset, length);
+        List<Piece> pieces = Piece.cut(offset, length);
         if (pieces.size() == 1) {
-            readPiece(offset, length, then(RaggedBytes::joined, reply));
+            readPiece(offset, length, Reply.then(got -> reply.done(got.joined()), reply));
             return;
         }
         byte[] all = new byte[length];
-        Pieces<byte[]> whole = new Pieces<>(pieces.size(), all, reply);
-        for (Pieces.Piece piece : pieces) {
+        Together<byte[]> whole = new Together<>(pieces.size(), all, reply);
+        for (Piece piece : pieces) {
             readPiece(
                     offset + piece.at(),
                     piece.length(),
-                    new Reply<>() {
-                        @Override
-                        public void done(RaggedBytes got) {
-                            got.copyTo(all, piece.at());
-                            whole.answered();
-                        }
-
-                        @Override
-                        public void failed(ErrorCode code, String message) {
-                            whole.failed(code, message);
-                        }
-                    });
+                    whole.part(got -> got.copyTo(all, piece.at())));
         }
     }
 
@@ -82,26 +70,11 @@ final class ForwardedVolume implements AttachedVolume {
                 Answering.data(offset, length, reply));
     }
 
-    private static Reply<RaggedBytes> then(
-            Function<RaggedBytes, byte[]> step, Reply<byte[]> reply) {
-        return new Reply<>() {
-            @Override
-            public void done(RaggedBytes got) {
-                reply.done(step.apply(got));
-            }
-
-            @Override
-            public void failed(ErrorCode code, String message) {
-                reply.failed(code, message);
-            }
-        };
-    }
-
     @Override
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
-        List<Pieces.Piece> pieces = Pieces.of(offset, data.length);
-        Pieces<Done> whole = new Pieces<>(pieces.size(), Done.DONE, reply);
-        for (Pieces.Piece piece : pieces) {
+        List<Piece> pieces = Piece.cut(offset, data.length);
+        Together<Done> whole = new Together<>(pieces.size(), Done.DONE, reply);
+        for (Piece piece : pieces) {
             byte[] bytes =
                     pieces.size() == 1
                             ? data
@@ -112,7 +85,7 @@ final class ForwardedVolume implements AttachedVolume {
                     this,
                     id -> new ForwardRequest.Write(id, cut, fua),
                     piece.length(),
-                    Answering.done(whole.written()));
+                    Answering.done(whole.part()));
         }
     }
 

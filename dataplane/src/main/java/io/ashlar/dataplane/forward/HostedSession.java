@@ -34,16 +34,34 @@ final class HostedSession implements Arrivals.Called {
     private final PeerLink<FromPeer> link;
     private final HostedSessions.Served served;
     private final Consumer<HostedSession> onEnd;
+
+    /** What runs when it is finished, such as the beginning of its successor. */
     private final List<Runnable> afterwards = new ArrayList<>();
+
     private final RollCall rollCall = new RollCall();
 
+    /** From the opening until the epoch ends or the session is finished. */
     private Optional<Route> attached = Optional.empty();
+
+    /** Whether the sessions before it are finished. */
     private boolean begun;
+
+    /** Whether it waits for the volume to be served here. */
     private boolean attaching;
+
+    /** Whether it executes nothing more. */
     private boolean over;
+
+    /** Whether it is over, and nothing of it is under way. */
     private boolean finished;
+
+    /** Requests that are executed and unanswered; a successor waits for them. */
     private int open;
+
+    /** Unanswered arrivals; they count towards the bound only. */
     private int arriving;
+
+    /** What the open requests read or write. */
     private long openBytes;
 
     /**

@@ -21,9 +21,9 @@ final class PendingRequests {
         /**
          * A request is answered.
          *
-         * @param leavesDebt it was a change, it is acknowledged, and not known to be durable
+         * @param unflushed it was a change, it is acknowledged, and not known to be durable
          */
-        void answered(boolean leavesDebt);
+        void answered(boolean unflushed);
     }
 
     private final Listener listener;

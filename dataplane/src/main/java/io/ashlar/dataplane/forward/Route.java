@@ -5,7 +5,7 @@ import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 
 /**
- * A way to a volume's coordinator, good for one epoch at most: here, or in one session with the
+ * A route to a volume's coordinator, good for one epoch at most: here, or in one session with the
  * server that holds the lease.
  *
  * @param volume serves until it is lost; what it has not answered then gets no answer

@@ -68,24 +68,14 @@ final class KeySearch {
             return;
         }
         context.forwarder()
-                .open(
-                        host.id(),
-                        host.name(),
-                        other,
-                        new Reply<>() {
-                            @Override
-                            public void done(Route route) {
-                                reply.done(route);
-                            }
+                .open(host.id(), host.name(), other, Reply.of(reply::done, this::refused));
+    }
 
-                            @Override
-                            public void failed(ErrorCode why, String text) {
-                                if (why != ErrorCode.LOCKED) {
-                                    code = ErrorCode.UNAVAILABLE; // it may have the key
-                                    message = text;
-                                }
-                                next();
-                            }
-                        });
+    private void refused(ErrorCode why, String text) {
+        if (why != ErrorCode.LOCKED) {
+            code = ErrorCode.UNAVAILABLE; // it may have the key
+            message = text;
+        }
+        next();
     }
 }

@@ -73,6 +73,27 @@ final class RemovalTest {
         assertEquals(List.of(B), removals(stage).stream().map(r -> r.mirror()).toList());
     }
 
+    @Test
+    void aRetiringMirrorLeavesThoughAWriteIsAlwaysUnderWay() {
+        Stage stage = Stage.retiringB();
+        for (int block = 1; block < 100; block++) {
+            stage.written(A);
+            stage.written(B);
+            stage.write(block, 1);
+            stage.pass(25);
+        }
+        assertEquals(List.of(B), removals(stage).stream().map(r -> r.mirror()).toList());
+    }
+
+    @Test
+    void aRetiringMirrorStaysWhileTheOtherLags() {
+        Stage stage = Stage.retiringB();
+        stage.written(B);
+        stage.freeze(2000);
+        stage.pass(500);
+        assertEquals(List.of(), removals(stage));
+    }
+
     private static List<Command.RemoveMember> removals(Stage stage) {
         return stage.proposals().stream()
                 .filter(Command.RemoveMember.class::isInstance)

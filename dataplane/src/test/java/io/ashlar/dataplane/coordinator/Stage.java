@@ -100,17 +100,28 @@ final class Stage implements CoordinatorPort {
 
     /** The last change of A has seq 9, that of B {@code lastOfB}. */
     Stage(List<MirrorId> inSync, long roomOfA, long roomOfB, long lastOfB) {
-        this(inSync, roomOfA, roomOfB, lastOfB, List.of(A, B), Optional.empty());
+        this(inSync, roomOfA, roomOfB, lastOfB, List.of(A, B), Optional.empty(), 2);
     }
 
     /** The volume is a clone, and both mirrors are in sync. */
     static Stage cloneOf(BlockSource origin) {
-        return new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, List.of(A, B), Optional.of(origin));
+        return new Stage(
+                List.of(A, B), 1L << 40, 1L << 40, 9, List.of(A, B), Optional.of(origin), 2);
     }
 
     /** Both mirrors are in sync, and only the servers of some can be reached. */
     static Stage reaching(List<MirrorId> reached) {
-        return new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, reached, Optional.empty());
+        return new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, reached, Optional.empty(), 2);
+    }
+
+    /** Both mirrors are in sync, one is enough, and B is to go. */
+    static Stage retiringB() {
+        Stage stage =
+                new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, List.of(A, B), Optional.empty(), 1);
+        stage.write(0, 1); // under way when the plan comes
+        stage.row = stage.row.withPlan(List.of(A, B), List.of(B), stage.row.planVersion() + 1);
+        stage.replan(List.of());
+        return stage;
     }
 
     private Stage(
@@ -119,7 +130,8 @@ final class Stage implements CoordinatorPort {
             long roomOfB,
             long lastOfB,
             List<MirrorId> reached,
-            Optional<BlockSource> origin) {
+            Optional<BlockSource> origin,
+            int wanted) {
         rooms.put(A, roomOfA);
         rooms.put(B, roomOfB);
         lasts.put(A, 9L);
@@ -135,7 +147,7 @@ final class Stage implements CoordinatorPort {
                         PAGES << 20,
                         PAGES << 20,
                         List.of(row.id()),
-                        new VolumePolicy(2, 1),
+                        new VolumePolicy(wanted, 1),
                         Lease.NEVER);
         VolumeView view =
                 new VolumeView(
@@ -188,13 +200,17 @@ final class Stage implements CoordinatorPort {
     }
 
     private void plan(SnapshotRow snapshot) {
+        replan(List.of(snapshot));
+    }
+
+    private void replan(List<SnapshotRow> snapshots) {
         coordinator.replanned(
                 new VolumeView(
                         volume.withLease(new Lease(EPOCH, Optional.empty())),
                         List.of(row),
                         Map.of(A, location(A), B, location(B)),
                         Map.of(),
-                        List.of(snapshot)));
+                        snapshots));
     }
 
     /** What the metadata group was told of snapshots since the last call. */

@@ -41,7 +41,10 @@ final class PlantedBugTest {
                 "TRIM_FORGETS_VERSIONS",
                 "CHANGES_BEGIN_LATE",
                 "CHANGES_OF_CLONE_FORGOTTEN",
-                "ORIGIN_LEFT_EARLY"
+                "ORIGIN_LEFT_EARLY",
+                "LEASE_NOT_RELEASED",
+                "CLIENTS_KEPT_AFTER_HANDOVER",
+                "BROKEN_LINK_UNTOLD"
             })
     void isFoundSoon(PlantedBug bug) {
         for (long seed = 1; seed <= SEEDS; seed++) {

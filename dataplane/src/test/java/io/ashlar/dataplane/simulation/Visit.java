@@ -109,17 +109,7 @@ final class Visit {
     }
 
     private Reply<Route> noting(Reply<Route> next) {
-        return new Reply<>() {
-            @Override
-            public void done(Route route) {
-                next.done(note(route));
-            }
-
-            @Override
-            public void failed(ErrorCode code, String message) {
-                next.failed(code, message);
-            }
-        };
+        return Reply.then(route -> next.done(note(route)), next);
     }
 
     private Route note(Route found) {

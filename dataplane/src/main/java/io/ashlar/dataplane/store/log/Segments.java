@@ -18,21 +18,53 @@ final class Segments {
     private static final VarHandle GENERATION = MethodHandles.arrayElementVarHandle(long[].class);
 
     private final int segmentBytes;
+
+    /** Of each segment, 0 while it is free. None is used twice; other threads read them. */
     private final long[] generations;
+
+    /** Of each segment in use, as its header has it. */
     private final long[] salts;
+
+    /** Blocks in each that maps point to now. */
     private final int[] live;
+
+    /** Blocks in each of records that must be kept whole. */
     private final int[] tail;
+
+    /** Bytes in each of stored maps and their indexes. */
     private final int[] maps;
+
+    /** Reads under way in each; above 0 it is not freed. */
     private final int[] pins;
+
+    /** Above 0 for each that the durable root needs; it is not freed. */
     private final int[] held;
+
+    /** The generation in which the cleaner last emptied each. */
     private final long[] cleaned;
+
+    /** How many may be used; fewer than planned while the file system lacks space. */
     private int count;
+
+    /** How many of those are not in use. */
     private int free;
+
+    /** The sum of {@link #live}. */
     private long liveBlocks;
+
+    /** The sum of {@link #tail}. */
     private long tailBlocks;
+
+    /** Pages of maps that are stored, or will be at the next checkpoint. */
     private long mapPages;
+
+    /** Pages for which space is kept, because a snapshot may need them. */
     private long pagesToCome;
+
+    /** The generation of the durable root's position; no segment from there on is freed. */
     private long replayFrom;
+
+    /** Of all that are or were on the disk. */
     private long highestGeneration;
 
     Segments(Superblock superblock) {

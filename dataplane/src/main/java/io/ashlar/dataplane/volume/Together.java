@@ -1,15 +1,16 @@
-package io.ashlar.dataplane.coordinator;
+package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.dataplane.volume.Reply;
+import java.util.function.Consumer;
 
 /**
  * Several parts, one answer: calls {@code reply} when all parts are done, or once all are answered
- * and one of them failed.
+ * and one of them failed. So after a failure nothing is under way that could land on what the
+ * client does next.
  *
  * @param <T> the result
  */
-final class Together<T> {
+public final class Together<T> {
 
     private final Reply<T> reply;
     private final T result;
@@ -18,17 +19,14 @@ final class Together<T> {
     private ErrorCode code = ErrorCode.IO;
     private String message = "";
 
-    Together(int parts, T result, Reply<T> reply) {
+    /** {@code result} is the answer if no part fails; the parts may fill it. */
+    public Together(int parts, T result, Reply<T> reply) {
         this.open = parts;
         this.result = result;
         this.reply = reply;
     }
 
-    void done() {
-        answered();
-    }
-
-    void failed(ErrorCode why, String text) {
+    private void failed(ErrorCode why, String text) {
         failed = true;
         code = why;
         message = text;
@@ -47,11 +45,17 @@ final class Together<T> {
     }
 
     /** The answer to one part. */
-    <P> Reply<P> part() {
+    public <P> Reply<P> part() {
+        return part(_ -> {});
+    }
+
+    /** The same; {@code keep} puts what the part has brought into the result. */
+    public <P> Reply<P> part(Consumer<P> keep) {
         return new Reply<>() {
             @Override
-            public void done(P ignored) {
-                Together.this.done();
+            public void done(P got) {
+                keep.accept(got);
+                answered();
             }
 
             @Override

@@ -1,0 +1,21 @@
+package io.ashlar.dataplane.forward;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A part of a read or write that fits a frame, {@code at} bytes from the request's start. */
+record Piece(int at, int length) {
+
+    /** Cuts a request into pieces that share no block. */
+    static List<Piece> cut(long offset, int length) {
+        List<Piece> pieces = new ArrayList<>(1 + length / Limits.PIECE_BYTES + 1);
+        int at = 0;
+        while (at < length) {
+            int toBoundary = Limits.PIECE_BYTES - (int) ((offset + at) & (Limits.PIECE_BYTES - 1));
+            int piece = Math.min(toBoundary, length - at);
+            pieces.add(new Piece(at, piece));
+            at += piece;
+        }
+        return pieces;
+    }
+}
