@@ -38,6 +38,7 @@ final class Checks implements Watch {
         OVERRIDDEN("overridden"),
         SENT("sent"),
         NOTED("noted"),
+        RESIGNED("resigned"),
         PERSISTED("persisted"),
         APPENDING("appending"),
         APPENDED("appended"),
@@ -80,6 +81,7 @@ final class Checks implements Watch {
                         new PositionsMeanOneContent(world),
                         new MembersAgree(world),
                         new TailsAreKept(),
+                        new ClientsAreLetGo(),
                         new MirrorsIdentical(world),
                         new SnapshotsAreTrue(world));
         for (Event event : Event.values()) {
@@ -123,6 +125,11 @@ final class Checks implements Watch {
     @Override
     public void noted(Tenure tenure, Note note) {
         each(Event.NOTED, w -> w.noted(tenure, note));
+    }
+
+    @Override
+    public void resigned(Tenure tenure) {
+        each(Event.RESIGNED, w -> w.resigned(tenure));
     }
 
     @Override

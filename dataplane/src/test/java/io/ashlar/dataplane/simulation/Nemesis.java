@@ -7,6 +7,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -305,6 +306,10 @@ final class Nemesis {
 
     /** Often while links are slow: what it had asked for may then come later than itself (H17). */
     private void clientMoves() {
+        if (chance.oneIn(2)) {
+            outrunItsRequests(chance.pick(world.clients()));
+            return;
+        }
         boolean slow = chance.oneIn(2);
         for (Cable cable : world.network().live()) {
             if (slow && chance.oneIn(2)) {
@@ -312,6 +317,17 @@ final class Nemesis {
             }
         }
         later(chance.between(0, Nanos.millis(20)), () -> chance.pick(world.clients()).reconnect());
+    }
+
+    /** Only the links of the client's server stall, so the volume serves it at the next at once. */
+    private void outrunItsRequests(Client client) {
+        Optional<Life> at = client.visit().map(Visit::life);
+        for (Cable cable : world.network().live()) {
+            if (!cable.local() && at.equals(Optional.of(cable.near()))) {
+                cable.hesitate(chance.between(Nanos.millis(300), Nanos.millis(1500)));
+            }
+        }
+        later(chance.between(0, Nanos.millis(150)), client::reconnect);
     }
 
     private void breakLinks() {

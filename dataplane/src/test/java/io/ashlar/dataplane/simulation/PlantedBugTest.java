@@ -44,6 +44,7 @@ final class PlantedBugTest {
                 "ORIGIN_LEFT_EARLY",
                 "LEASE_NOT_RELEASED",
                 "CLIENTS_KEPT_AFTER_HANDOVER",
+                "HOLDER_NOT_SOUGHT",
                 "BROKEN_LINK_UNTOLD"
             })
     void isFoundSoon(PlantedBug bug) {

@@ -123,7 +123,8 @@ final class PlantsInMetadata {
                     v.volume(),
                     v.extents().stream().map(this::other).toList(),
                     v.locations(),
-                    v.servers());
+                    v.servers(),
+                    v.snapshots());
         }
     }
 
@@ -165,7 +166,7 @@ final class PlantsInMetadata {
                         row.extents(),
                         policy,
                         row.lease());
-        return new VolumeView(other, v.extents(), v.locations(), v.servers());
+        return new VolumeView(other, v.extents(), v.locations(), v.servers(), v.snapshots());
     }
 
     static final class NoMinimum extends OtherRows {

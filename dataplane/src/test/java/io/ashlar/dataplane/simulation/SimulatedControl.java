@@ -100,12 +100,13 @@ final class SimulatedControl implements ControlPlane {
         ask(
                 new Query.ReadVolume(volume),
                 Nanos.seconds(2),
-                answer -> view.accept(answer.map(this::viewIn)));
+                answer -> view.accept(answer.flatMap(this::viewIn)));
     }
 
-    private Optional<VolumeView> viewIn(Answer answer) {
+    /** No volume of a run is ever deleted. */
+    private Optional<Optional<VolumeView>> viewIn(Answer answer) {
         return answer instanceof Answer.Volume shown
-                ? Optional.of(ModelOrigin.addTo(shown.view(), world))
+                ? Optional.of(Optional.of(ModelOrigin.addTo(shown.view(), world)))
                 : Optional.empty();
     }
 

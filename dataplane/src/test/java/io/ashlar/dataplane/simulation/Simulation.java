@@ -98,6 +98,7 @@ final class Simulation {
             surviveWithoutMetadata();
             surviveFullDevices();
             becomeQuiet();
+            new AnyServerServes(world).check();
             new Linearizability(world).check();
             new GoingBack(world).check();
         } catch (Violation found) {

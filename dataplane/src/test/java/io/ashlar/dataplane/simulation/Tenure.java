@@ -4,8 +4,11 @@ import io.ashlar.dataplane.coordinator.VolumeCoordinator;
 import io.ashlar.dataplane.lease.ServedEpoch;
 import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import java.util.HashSet;
+import java.util.Set;
 
 /** An epoch at a process, as checkers, faults and planted bugs see it. */
 final class Tenure {
@@ -13,6 +16,7 @@ final class Tenure {
     private final Life life;
     private final Volume volume;
     private final ServedEpoch served;
+    private final Set<AttachedVolume> attachments = new HashSet<>();
     private boolean over;
 
     Tenure(Life life, Volume volume, ServedEpoch served) {
@@ -55,6 +59,11 @@ final class Tenure {
 
     boolean over() {
         return over;
+    }
+
+    /** Those whose clients have neither left nor been told of the end. */
+    Set<AttachedVolume> attachments() {
+        return attachments;
     }
 
     void ended() {

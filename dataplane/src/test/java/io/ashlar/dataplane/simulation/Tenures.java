@@ -61,6 +61,7 @@ final class Tenures implements LeaseWatcher {
         Tenure tenure = latest(epoch.volume());
         tenure.ended();
         running.remove(tenure);
+        world.watch().resigned(tenure);
     }
 
     @Override

@@ -31,6 +31,9 @@ interface Watch {
     /** A coordinator reports something. */
     default void noted(Tenure tenure, Note note) {}
 
+    /** A coordinator has stepped down. */
+    default void resigned(Tenure tenure) {}
+
     /** A device is about to replace a mirror's standing. */
     default void persisted(ModelMirror mirror, Standing next) {}
 

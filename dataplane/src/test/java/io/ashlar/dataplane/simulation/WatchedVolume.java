@@ -18,6 +18,7 @@ final class WatchedVolume implements AttachedVolume {
     WatchedVolume(Tenure tenure, AttachedVolume volume) {
         this.tenure = tenure;
         this.volume = volume;
+        tenure.attachments().add(volume);
     }
 
     @Override
@@ -103,11 +104,17 @@ final class WatchedVolume implements AttachedVolume {
 
     @Override
     public void onLost(Runnable action) {
-        volume.onLost(() -> world().plant().lost(tenure, action));
+        Runnable tell =
+                () -> {
+                    tenure.attachments().remove(volume);
+                    action.run();
+                };
+        volume.onLost(() -> world().plant().lost(tenure, tell));
     }
 
     @Override
     public void detach() {
+        tenure.attachments().remove(volume);
         volume.detach();
     }
 }
