@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.loop.Buffers;
 import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.VolumeDirectory;
@@ -149,6 +150,7 @@ public final class NbdServer implements AutoCloseable {
 
         @Override
         protected void initChannel(Channel channel) {
+            Buffers.use(channel);
             if (connections.size() >= service.limits().connections()) {
                 service.metrics().dropped();
                 var _ = channel.close();

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.net;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.loop.Buffers;
 import io.ashlar.dataplane.net.wire.BodyReader;
 import io.ashlar.dataplane.net.wire.FrameHeader;
 import io.ashlar.dataplane.net.wire.FrameReader;
@@ -13,7 +14,6 @@ import io.ashlar.dataplane.net.wire.Refusal;
 import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -38,9 +38,6 @@ import org.slf4j.LoggerFactory;
 final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkChannel.class);
-
-    /** Of one read from the socket: four times the default, for a tenth less CPU. */
-    private static final int MAX_READ_BYTES = 256 << 10;
 
     private final Channel channel;
     private final Side<S, R> side;
@@ -80,9 +77,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         this.called = called;
         this.home = home;
         this.handler = handler;
-        channel.config()
-                .setRecvByteBufAllocator(
-                        new AdaptiveRecvByteBufAllocator(2048, 8192, MAX_READ_BYTES));
+        Buffers.use(channel);
         heartbeat = new Heartbeat(patience(endpoint.config()), new Signs());
         // A sign of life may wait behind megabytes on a slow network: that they go counts, too.
         outbox =

@@ -17,6 +17,9 @@ final class Outbox {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
+    /** Most turns send little, and a loop keeps small buffers at hand. */
+    private static final int FIRST_CHUNK_BYTES = 8 << 10;
+
     private final Channel channel;
     private final long maxBytes;
     private final LinkMetrics metrics;
@@ -49,7 +52,9 @@ final class Outbox {
         frame.seal();
         while (!frame.moveTo(chunk)) {
             handOver();
-            chunk = channel.alloc().directBuffer(CHUNK_BYTES, CHUNK_BYTES);
+            boolean little = waitingBytes == 0 && length <= FIRST_CHUNK_BYTES;
+            int bytes = little ? FIRST_CHUNK_BYTES : CHUNK_BYTES;
+            chunk = channel.alloc().directBuffer(bytes, bytes);
         }
         framesInChunk++;
         waitingBytes += length;
