@@ -371,6 +371,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     @Override
     public void sequenced(JournalRecord.Write record) {
+        flushes.sequenced();
         if (!resyncs.isEmpty()) {
             resyncs.values().forEach(resync -> resync.sequenced(record));
         }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -17,10 +18,14 @@ import java.util.function.BooleanSupplier;
  * Barriers (P4). A flush is done when every required mirror has made durable everything that had a
  * seq when the flush came, and all of that is committed. A mirror that becomes required while a
  * flush is open has to answer it too.
+ *
+ * <p>Flushes of the same changes share a barrier. One that is foreseen travels with its last
+ * change.
  */
 final class Flushes {
 
-    private record Flush(long through, Set<MirrorId> answered, Reply<Done> reply, long askedAt) {}
+    private record Flush(
+            long through, Set<MirrorId> answered, List<Reply<Done>> replies, long askedAt) {}
 
     /** Before the first flush: what an earlier coordinator acknowledged may not be durable. */
     private static final long NOTHING = -1;
@@ -28,7 +33,8 @@ final class Flushes {
     private final ExtentState state;
     private final Writes writes;
     private final BooleanSupplier promisesHold;
-    private final Map<Long, Flush> open = new LinkedHashMap<>();
+    private final FlushRhythm rhythm = new FlushRhythm();
+    private final SequencedMap<Long, Flush> open = new LinkedHashMap<>();
     private long durable = NOTHING;
 
     /**
@@ -42,14 +48,35 @@ final class Flushes {
         this.promisesHold = promisesHold;
     }
 
-    /** Where nothing was written since the last flush none is needed: volumes have many extents. */
+    /**
+     * A barrier from before the question serves only while the promises hold: a later coordinator
+     * may have acknowledged writes since.
+     */
     void submit(Reply<Done> reply) {
-        if (writes.lastSeq() == durable && promisesHold.getAsBoolean()) {
+        long through = writes.lastSeq();
+        rhythm.asked(through);
+        Map.Entry<Long, Flush> newest = open.lastEntry();
+        boolean alone = promisesHold.getAsBoolean();
+        if (alone && through == durable) {
             reply.done(Done.DONE);
-            return;
+        } else if (alone && newest != null && newest.getValue().through() == through) {
+            newest.getValue().replies().add(reply);
+        } else {
+            begin(List.of(reply));
         }
+    }
+
+    /** A change got its seq, and was sent. */
+    void sequenced() {
+        if (rhythm.expects(writes.lastSeq())) {
+            begin(List.of());
+        }
+    }
+
+    private void begin(List<Reply<Done>> replies) {
         long id = state.nextRequest();
-        Flush flush = new Flush(writes.lastSeq(), new HashSet<>(), reply, state.now());
+        Flush flush =
+                new Flush(writes.lastSeq(), new HashSet<>(), new ArrayList<>(replies), state.now());
         open.put(id, flush);
         for (Peer peer : state.required()) {
             if (peer.ready()) {
@@ -96,7 +123,7 @@ final class Flushes {
                     boolean complete = complete(flush);
                     if (complete) {
                         durable = Math.max(durable, flush.through());
-                        done.add(flush.reply());
+                        done.addAll(flush.replies());
                     }
                     return complete;
                 });

@@ -55,4 +55,69 @@ final class FlushTest {
         synced();
         assertEquals("done", flush.toString());
     }
+
+    private void written(long seq) {
+        stage.reply(A, new MirrorReply.Written(seq, PLENTY));
+        stage.reply(B, new MirrorReply.Written(seq, PLENTY));
+    }
+
+    @Test
+    void flushesOfTheSameChangesShareABarrier() {
+        List<Stage.Outcome> both = List.of(stage.flush(), stage.flush());
+        assertEquals("[open, open]", both.toString());
+        synced();
+        assertEquals("[done, done]", both.toString());
+    }
+
+    @Test
+    void aBarrierIsNotSharedIfThereMayBeAnotherCoordinator() {
+        stage.flush();
+        long first = only(stage.taken(A), MirrorRequest.Flush.class).id();
+        stage.freeze(1000);
+        Stage.Outcome second = stage.flush();
+
+        stage.reply(A, new MirrorReply.Flushed(first));
+        stage.reply(B, new MirrorReply.Flushed(first));
+
+        assertEquals("open", second.toString());
+    }
+
+    /** Leaves seq 14 as the last. */
+    private void commitFiveTimes() {
+        for (long seq = 10; seq < 15; seq++) {
+            stage.write(5, 1);
+            written(seq);
+            stage.flush();
+            synced();
+        }
+    }
+
+    @Test
+    void aFlushThatFollowsEveryWriteTravelsWithIt() {
+        commitFiveTimes();
+
+        stage.write(5, 1);
+        written(15);
+        synced();
+
+        assertEquals("done", stage.flush().toString());
+        assertEquals(List.of(), stage.taken(A));
+    }
+
+    @Test
+    void aWrongGuessCoversNoLaterWriteAndIsNotRepeated() {
+        commitFiveTimes();
+        stage.write(5, 1);
+        stage.write(6, 1);
+        written(16);
+        synced();
+
+        Stage.Outcome flush = stage.flush();
+        assertEquals("open", flush.toString());
+        synced();
+        assertEquals("done", flush.toString());
+
+        stage.write(5, 1);
+        assertEquals(1, stage.taken(A).size());
+    }
 }

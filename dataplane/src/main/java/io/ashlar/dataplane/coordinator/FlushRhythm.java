@@ -1,0 +1,29 @@
+package io.ashlar.dataplane.coordinator;
+
+/**
+ * Foresees a client's flush. A database flushes after the same number of changes again and again,
+ * mostly after each. A wrong guess costs one sync, and ends the guessing until the rhythm is back.
+ */
+final class FlushRhythm {
+
+    /** So many flushes in a row must have come after as many changes as the one before. */
+    private static final int STEADY = 3;
+
+    private long flushedSeq;
+    private long changes;
+    private int repeated;
+
+    /** A flush is asked for when {@code seq} is the last change. */
+    void asked(long seq) {
+        if (seq != flushedSeq) {
+            repeated = seq - flushedSeq == changes ? Math.min(STEADY, repeated + 1) : 0;
+            changes = seq - flushedSeq;
+            flushedSeq = seq;
+        }
+    }
+
+    /** Whether a flush is likely to follow this change. */
+    boolean expects(long seq) {
+        return repeated == STEADY && seq - flushedSeq == changes;
+    }
+}
