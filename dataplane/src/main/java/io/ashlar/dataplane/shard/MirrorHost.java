@@ -17,6 +17,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.api.Answer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ public final class MirrorHost {
     private final Map<MirrorId, Hosted> mirrors = new HashMap<>();
     private final Map<Long, ReplyPath> paths = new HashMap<>();
     private final Map<ReplyPath, Long> numbers = new HashMap<>();
+    private final List<DeviceStore> plugged = new ArrayList<>();
     private long nextPath = 1;
 
     MirrorHost(Shard shard, Local local, Devices devices) {
@@ -150,6 +152,21 @@ public final class MirrorHost {
         }
     }
 
+    /** A device gets at once what this turn of the loop brings for it. */
+    private void plug(DeviceStore device) {
+        if (plugged.isEmpty()) {
+            shard.loop().execute(this::unplug);
+        }
+        if (!plugged.contains(device)) {
+            plugged.add(device);
+        }
+    }
+
+    private void unplug() {
+        plugged.forEach(DeviceStore::unplug);
+        plugged.clear();
+    }
+
     private void ticked(MirrorId mirror) {
         Hosted hosted = mirrors.get(mirror);
         if (hosted != null) {
@@ -192,7 +209,8 @@ public final class MirrorHost {
         public void submit(StoreRequest request, Consumer<StoreAnswer> answer) {
             long bytes = Backlog.bytes(request);
             if (devices.backlog().take(bytes)) {
-                device.submit(
+                plug(device);
+                device.submitPlugged(
                         mirror,
                         request,
                         got -> {

@@ -35,6 +35,17 @@ public interface DeviceStore extends AutoCloseable {
     /** Asks; never blocks and never throws for an operating failure. */
     void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply);
 
+    /**
+     * As {@link #submit}, but the device need not begin before {@link #unplug}: what comes together
+     * then shares a write, and a sync.
+     */
+    default void submitPlugged(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
+        submit(mirror, request, reply);
+    }
+
+    /** Has the device begin with all that was submitted. */
+    default void unplug() {}
+
     /** Syncs, notes a clean stop, and lets the device go. Requests still under way are answered. */
     @Override
     void close();

@@ -80,17 +80,25 @@ final class DeviceThread implements Errands, AutoCloseable {
         return core;
     }
 
+    /** The thread may sleep on until {@link #wake}. */
     void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
         if (request instanceof StoreRequest.Read read && quick.take(mirror, read, reply)) {
             return;
         }
         synchronized (gate) {
             if (accepting) {
-                queue(mirror, request, pendingByMirror.counted(mirror, request, reply));
+                Consumer<StoreAnswer> counted = pendingByMirror.counted(mirror, request, reply);
+                tasks.leave(() -> core.submit(mirror, request, counted));
                 return;
             }
         }
         reply.accept(new StoreAnswer.Failed(ErrorCode.IO, name + " is closed"));
+    }
+
+    void wake() {
+        if (!tasks.isEmpty()) {
+            tasks.wake();
+        }
     }
 
     private void queue(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
@@ -114,12 +122,16 @@ final class DeviceThread implements Errands, AutoCloseable {
     }
 
     private void run() {
-        while (!closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty()) {
-            take();
-            batch.forEach(this::carryOut);
-            carryOut(core::flush);
-        }
+        while (turn()) {}
         end();
+    }
+
+    /** False once the device is closed, and nothing is left to do. */
+    private boolean turn() {
+        take();
+        batch.forEach(this::carryOut);
+        carryOut(core::flush);
+        return !closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty();
     }
 
     /** If an invariant breaks nothing here is to be trusted any more, and nobody waits for it. */

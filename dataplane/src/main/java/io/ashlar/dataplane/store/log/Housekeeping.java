@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.common.block.Blocks;
 import java.io.IOException;
 
 /**
@@ -22,6 +23,14 @@ final class Housekeeping {
     /** The same while requests wait. */
     private static final double FULL_WHEN_NEEDED = 0.97;
 
+    /**
+     * A checkpoint that only recycles comes after this part of the usual distance, at the earliest.
+     */
+    private static final int EARLIEST_PART = 8;
+
+    /** It stores no more than this part of what was written since the last. */
+    private static final int CHEAP_PART = 64;
+
     private final Device device;
     private final LogTail tail;
     private final Space space;
@@ -32,6 +41,7 @@ final class Housekeeping {
 
     private int cleared;
     private long logBytes;
+    private long lookedIn;
     private long progressAtCheckpoint;
 
     Housekeeping(
@@ -129,13 +139,28 @@ final class Housekeeping {
         if (needed || space.isShort()) {
             gainSpace(needed ? FULL_WHEN_NEEDED : FULL_AT_LEISURE);
         }
-        boolean due = logBytes >= checkpointBytes || space.isCrowded();
+        boolean due = logBytes >= checkpointBytes || space.isCrowded() || recycles();
         if (!checkpoint.running() && ((due && progressed()) || device.cache.crowded())) {
             begin();
         }
         if (checkpoint.storing()) {
             checkpoint.step(PAGES_A_STEP);
         }
+    }
+
+    /**
+     * Whether a checkpoint would free a segment at little cost; looks once in each segment. The
+     * page cache still has that one's memory, and writing there costs a third of writing to new
+     * memory.
+     */
+    private boolean recycles() {
+        long generation = tail.position().generation();
+        if (generation == lookedIn || logBytes < checkpointBytes / EARLIEST_PART) {
+            return false;
+        }
+        lookedIn = generation;
+        long cost = (long) device.cache.dirty() * Blocks.SIZE;
+        return cost * CHEAP_PART <= logBytes && emptied() > 0;
     }
 
     private void gainSpace(double full) throws IOException {

@@ -19,7 +19,12 @@ final class Inbox<T> {
 
     /** From any thread. */
     void add(T task) {
-        waiting.add(task);
+        leave(task);
+        wake();
+    }
+
+    /** From any thread: what was left is to be done now. */
+    void wake() {
         Thread sleeper = asleep;
         if (sleeper != null) {
             asleep = null;

@@ -107,7 +107,18 @@ public final class LogStore implements DeviceStore {
 
     @Override
     public void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
+        submitPlugged(mirror, request, reply);
+        unplug();
+    }
+
+    @Override
+    public void submitPlugged(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
         thread.submit(mirror, request, reply);
+    }
+
+    @Override
+    public void unplug() {
+        thread.wake();
     }
 
     @Override
