@@ -17,6 +17,7 @@ record Service(
         NbdMetrics metrics,
         HandshakeGate gate,
         ByteBudget budget,
+        Neighbours neighbours,
         Map<EventLoop, BytePool> pools,
         Map<EventLoop, Wakefulness> watched) {
 
@@ -41,6 +42,7 @@ record Service(
                 metrics,
                 gate,
                 budget,
+                new Neighbours(),
                 new ConcurrentHashMap<>(),
                 new ConcurrentHashMap<>());
     }

@@ -33,6 +33,7 @@ final class Transmission implements BytePool.Holder {
     private final AttachedVolume volume;
     private final Inflow inflow;
     private final Window window;
+    private final FairShare share;
     private final Outbox outbox;
     private final Line line;
     private final NbdMetrics metrics;
@@ -58,6 +59,7 @@ final class Transmission implements BytePool.Holder {
             AttachedVolume volume,
             Inflow inflow,
             Window window,
+            FairShare share,
             Outbox outbox,
             Line line,
             NbdMetrics metrics,
@@ -67,6 +69,7 @@ final class Transmission implements BytePool.Holder {
         this.volume = volume;
         this.inflow = inflow;
         this.window = window;
+        this.share = share;
         this.outbox = outbox;
         this.line = line;
         this.metrics = metrics;
@@ -180,6 +183,7 @@ final class Transmission implements BytePool.Holder {
         ending = true;
         abandonUnread();
         outbox.clear();
+        share.close();
         window.pool().leave(this);
     }
 
@@ -235,7 +239,11 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean admit() {
-        if (resting || !window.take(cost)) {
+        if (resting || !share.admits(reader.header())) {
+            window.leave(); // nobody is to wait behind it for bytes that it does not take
+            return false;
+        }
+        if (!window.take(cost)) {
             return false;
         }
         parked = false;
@@ -324,7 +332,9 @@ final class Transmission implements BytePool.Holder {
     }
 
     private <T> Exchange<T> exchange(RequestHeader request, Exchange.Answer<T> answer) {
-        return new Exchange<>(this, request, cost, System.nanoTime(), answer);
+        long now = System.nanoTime();
+        share.begun(request, now);
+        return new Exchange<>(this, request, cost, now, answer);
     }
 
     <T> void answered(Exchange<T> exchange, T result) {
@@ -332,6 +342,7 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
+        share.ended(exchange.request());
         long nanos = System.nanoTime() - exchange.startNanos();
         metrics.done(exchange.request(), nanos);
         clients.done(exchange.request(), nanos);
@@ -343,6 +354,7 @@ final class Transmission implements BytePool.Holder {
             window.give(exchange.cost());
             return;
         }
+        share.ended(exchange.request());
         metrics.failed();
         clients.failed();
         send(replies.failure(exchange.request(), error, message), exchange.cost());

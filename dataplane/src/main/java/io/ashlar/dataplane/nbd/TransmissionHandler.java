@@ -83,8 +83,13 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         Window window =
                 new Window(limits.requests(), limits.connectionBytes(), pool, this::pumpSoon);
         this.outbox = new Outbox(channel, window, this::drain);
+        FairShare share =
+                new FairShare(
+                        service.neighbours().enter(volume.info().name(), volume.loop()),
+                        this::pumpSoon);
         this.transmission =
-                new Transmission(session, volume, inflow, window, outbox, this, metrics, clients);
+                new Transmission(
+                        session, volume, inflow, window, share, outbox, this, metrics, clients);
     }
 
     boolean serves(VolumeId id) {

@@ -134,6 +134,7 @@ public final class TransmissionFuzz implements FuzzTarget {
                             volume,
                             inflow,
                             window,
+                            new FairShare(new Neighbours().enter("fuzz", Runnable::run), () -> {}),
                             outbox,
                             this,
                             METRICS,
