@@ -52,7 +52,12 @@ public record TextFile(Path path, List<String> lines) {
      * @throws StorageException {@code INVALID} naming the file, and the line where there is one
      */
     public static TextFile read(Path path) {
-        return new TextFile(path, lines(path, bytes(path)));
+        return of(path, bytes(path));
+    }
+
+    /** The same of bytes that came from {@code path} in another way. */
+    public static TextFile of(Path path, byte[] bytes) {
+        return new TextFile(path, lines(path, bytes));
     }
 
     private static byte[] bytes(Path path) {

@@ -3,16 +3,13 @@ package io.ashlar.common.crypt;
 import io.ashlar.common.config.Reloadable;
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
-import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashSet;
@@ -43,6 +40,7 @@ public final class MasterKeys implements Reloadable {
     /** Of who has none: no encrypted volume can be used. */
     public static final MasterKeys NONE = new MasterKeys(Optional.empty(), Map.of());
 
+    private static final Duration SCRIPT_TIME = Duration.ofSeconds(30);
     private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
@@ -60,7 +58,7 @@ public final class MasterKeys implements Reloadable {
     }
 
     /**
-     * Reads a file.
+     * Reads a file, or what a script prints.
      *
      * @throws StorageException {@code INVALID} naming the file, and the line where there is one
      */
@@ -69,8 +67,7 @@ public final class MasterKeys implements Reloadable {
     }
 
     private static Map<MasterId, SecretKeySpec> read(Path path) {
-        TextFile file = TextFile.read(path);
-        checkPrivate(path);
+        TextFile file = KeySource.read(path, SCRIPT_TIME);
         Map<MasterId, SecretKeySpec> keys = new LinkedHashMap<>();
         Set<String> names = new HashSet<>();
         for (int i = 0; i < file.lines().size(); i++) {
@@ -122,21 +119,6 @@ public final class MasterKeys implements Reloadable {
             return HexFormat.of().formatHex(all, 0, PRINT_BYTES);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java runtime has no HMAC-SHA-256", e);
-        }
-    }
-
-    private static void checkPrivate(Path path) {
-        try {
-            if (Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ)) {
-                throw new StorageException(
-                        ErrorCode.INVALID,
-                        "%s can be read by everybody: 'chmod 600 %s'".formatted(path, path));
-            }
-        } catch (UnsupportedOperationException e) {
-            // a file system without such permissions
-        } catch (IOException e) {
-            throw new StorageException(
-                    ErrorCode.INVALID, path + " cannot be read: " + Reason.of(e), e);
         }
     }
 

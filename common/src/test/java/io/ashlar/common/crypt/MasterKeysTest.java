@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -125,5 +126,41 @@ class MasterKeysTest {
         Files.writeString(file, "2027 " + NEW);
         assertTrue(keys.readAgain().startsWith("1 master key"));
         assertEquals(ErrorCode.LOCKED, refusal(keys, wrapped));
+    }
+
+    private Path script(String text, String permissions) throws IOException {
+        Path script = Files.writeString(Files.createTempFile(directory, "fetch", ""), text);
+        return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString(permissions));
+    }
+
+    @Test
+    void aScriptPrintsThemAndIsAskedAgainAtAReload() throws IOException {
+        MasterId first = keys("2026 " + OLD).current();
+        MasterKeys keys = MasterKeys.open(script("#!/bin/sh\ncat " + file, "rwxr-xr-x"));
+        assertEquals(first, keys.current());
+
+        MasterId second = keys("2027 " + NEW + "\r\n", StandardCharsets.UTF_16).current();
+        keys.readAgain();
+
+        assertEquals(second, keys.current());
+    }
+
+    private static void refused(String why, Path script, int seconds) {
+        StorageException e =
+                assertThrows(
+                        StorageException.class,
+                        () -> KeySource.read(script, Duration.ofSeconds(seconds)));
+        assertTrue(String.valueOf(e.getMessage()).contains(why), e.getMessage());
+    }
+
+    @Test
+    void aScriptThatFailsGivesNoKeyAndTheCauseIsNamed() throws IOException {
+        String prints = "#!/bin/sh\necho 2026 " + OLD + "\n";
+        refused("exit code 3", script(prints + "exit 3", "rwx------"), 30);
+        refused("chmod", script(prints, "rwxrwxrwx"), 30);
+        refused("chmod", script(prints, "rw-------"), 30);
+        refused("without CR", script(prints.replace("\n", "\r\n"), "rwx------"), 30);
+        refused("prints more than", script("#!/bin/sh\nexec yes", "rwx------"), 30);
+        refused("has not ended", script(prints + "exec tail -f /dev/null", "rwx------"), 1);
     }
 }

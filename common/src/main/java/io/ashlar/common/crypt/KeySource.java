@@ -1,0 +1,115 @@
+package io.ashlar.common.crypt;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.config.TextFile;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Where the text of master keys comes from: a private file, or a script that prints it. A script
+ * asks a key management service, so that no disk has the keys.
+ */
+final class KeySource {
+
+    private static final int MOST_BYTES = 1 << 20;
+
+    private KeySource() {}
+
+    /**
+     * Reads the file, or runs it if it begins with {@code #!}.
+     *
+     * @param patience with a script
+     * @throws StorageException {@code INVALID} naming the file
+     */
+    static TextFile read(Path path, Duration patience) {
+        TextFile file = TextFile.read(path);
+        Set<PosixFilePermission> allowed = permissions(path);
+        if (!file.lines().getFirst().startsWith("#!")) {
+            if (allowed.contains(PosixFilePermission.OTHERS_READ)) {
+                throw wrong(path, "can be read by everybody: 'chmod 600 " + path + "'");
+            }
+            return file;
+        }
+        if (allowed.contains(PosixFilePermission.OTHERS_WRITE) || !Files.isExecutable(path)) {
+            throw wrong(
+                    path, "cannot be run, or everybody can change it: 'chmod 750 " + path + "'");
+        }
+        return TextFile.of(path, run(path, patience));
+    }
+
+    private static Set<PosixFilePermission> permissions(Path path) {
+        try {
+            return Files.getPosixFilePermissions(path);
+        } catch (UnsupportedOperationException e) {
+            return Set.of(); // a file system without such permissions
+        } catch (IOException e) {
+            throw wrong(path, "cannot be read: " + Reason.of(e), e);
+        }
+    }
+
+    private static byte[] run(Path script, Duration patience) {
+        Process process = start(script);
+        FutureTask<byte[]> output = new FutureTask<>(() -> output(script, process));
+        Thread.ofPlatform().daemon().name("master-keys").start(output);
+        try {
+            return output.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw wrong(script, "has not ended within " + patience.toSeconds() + " s", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof StorageException why
+                    ? why
+                    : wrong(script, "cannot be listened to", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw wrong(script, "was interrupted", e);
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
+        }
+    }
+
+    private static Process start(Path script) {
+        try {
+            return new ProcessBuilder(script.toAbsolutePath().toString())
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+        } catch (IOException e) {
+            throw wrong(
+                    script,
+                    "cannot be run: line 1 must name an interpreter, and end without CR",
+                    e);
+        }
+    }
+
+    private static byte[] output(Path script, Process process)
+            throws IOException, InterruptedException {
+        process.getOutputStream().close();
+        byte[] printed = process.getInputStream().readNBytes(MOST_BYTES + 1);
+        if (printed.length > MOST_BYTES) {
+            throw wrong(script, "prints more than " + new ByteSize(MOST_BYTES));
+        }
+        if (process.waitFor() != 0) {
+            throw wrong(script, "has ended with exit code " + process.exitValue());
+        }
+        return printed;
+    }
+
+    private static StorageException wrong(Path path, String why) {
+        return new StorageException(ErrorCode.INVALID, path + " " + why);
+    }
+
+    private static StorageException wrong(Path path, String why, Exception cause) {
+        return new StorageException(ErrorCode.INVALID, path + " " + why, cause);
+    }
+}
