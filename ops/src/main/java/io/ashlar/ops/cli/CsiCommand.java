@@ -48,6 +48,18 @@ final class CsiCommand implements Runnable {
     private Optional<String> node = Optional.empty();
 
     @Option(
+            names = "--topology",
+            description = "Keeps pods in the zones that have servers; for all parts or none.")
+    private boolean topology;
+
+    @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            description =
+                    "This machine's, with --topology; else that of the server named as --node.")
+    private Optional<String> zone = Optional.empty();
+
+    @Option(
             names = "--attach",
             paramLabel = "WAY",
             defaultValue = "kernel",
@@ -94,16 +106,20 @@ final class CsiCommand implements Runnable {
         if (mode != Mode.CONTROLLER && node.isEmpty()) {
             throw invalid("the node part needs --node NAME");
         }
+        if (zone.isPresent() && !topology) {
+            throw invalid("--zone needs --topology");
+        }
         Rpc rpc =
                 ServiceLoader.load(Rpc.class)
                         .findFirst()
                         .orElseThrow(() -> invalid("this installation has no gRPC"));
         Driver.NodeOptions options =
-                new Driver.NodeOptions(node.orElse(""), way, mostVolumes, notes);
+                new Driver.NodeOptions(node.orElse(""), zone, way, mostVolumes, notes);
         MasterKeys keys = masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
         session.converse(metadata -> {
             Driver driver =
-                    Driver.start(rpc, socket, new CsiCluster(metadata), keys, mode, options);
+                    Driver.start(
+                            rpc, socket, new CsiCluster(metadata), keys, mode, topology, options);
             Daemon.serve("CSI driver at " + socket, readyFile, driver);
             return driver;
         });

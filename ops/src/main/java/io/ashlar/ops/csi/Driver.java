@@ -31,11 +31,13 @@ public final class Driver implements AutoCloseable {
      * How a node attaches volumes.
      *
      * @param name of the node, unique in the cluster
+     * @param zone where it is, if not where the server of that name is
      * @param way how volumes become devices
      * @param mostVolumes at a time; 0 if nobody counts
      * @param notes where to remember what is attached
      */
-    public record NodeOptions(String name, Way way, long mostVolumes, Path notes) {}
+    public record NodeOptions(
+            String name, Optional<String> zone, Way way, long mostVolumes, Path notes) {}
 
     private final Rpc.Server server;
     private final Optional<Disks> disks;
@@ -54,6 +56,7 @@ public final class Driver implements AutoCloseable {
      * Answers until it is closed.
      *
      * @param keys for the encrypted volumes that it makes
+     * @param topology whether Kubernetes is told of zones
      */
     public static Driver start(
             Rpc rpc,
@@ -61,12 +64,14 @@ public final class Driver implements AutoCloseable {
             Cluster cluster,
             MasterKeys keys,
             Mode mode,
+            boolean topology,
             NodeOptions options) {
+        Zones zones = new Zones(cluster, topology);
         Methods methods = new Methods();
-        new Identity(cluster, mode != Mode.NODE).addTo(methods);
+        new Identity(cluster, mode != Mode.NODE, zones).addTo(methods);
         if (mode != Mode.NODE) {
             OneAtATime turns = new OneAtATime();
-            new Volumes(cluster, keys, turns).addTo(methods);
+            new Volumes(cluster, zones, keys, turns).addTo(methods);
             new Publishing(cluster, turns).addTo(methods);
             new Snapshots(cluster, turns).addTo(methods);
             new Listing(cluster).addTo(methods);
@@ -86,11 +91,12 @@ public final class Driver implements AutoCloseable {
                                                 options.notes(),
                                                 volume -> cluster.servers(volume).getFirst());
                             });
-            new Node(
-                            new Node.Place(Publishing.NODE + options.name(), options.mostVolumes()),
-                            cluster,
-                            disks.get())
-                    .addTo(methods);
+            Node.Place place =
+                    new Node.Place(
+                            nodeId(options.name()),
+                            options.mostVolumes(),
+                            () -> zones.ofNode(options.name(), options.zone()));
+            new Node(place, cluster, disks.get()).addTo(methods);
         }
         return new Driver(rpc.serve(socket, methods), disks);
     }

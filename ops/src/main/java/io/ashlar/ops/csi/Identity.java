@@ -12,6 +12,7 @@ import io.ashlar.ops.csi.message.IdentityCalls.PluginCapability;
 import io.ashlar.ops.csi.message.IdentityCalls.PluginInfo;
 import io.ashlar.ops.csi.message.IdentityCalls.Ready;
 import io.ashlar.ops.csi.message.IdentityCalls.Service;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,13 +24,16 @@ final class Identity {
     static final String DRIVER = "csi.ashlar.io";
 
     private static final int CONTROLLER = 1;
+    private static final int TOPOLOGY = 2;
     private static final int ONLINE = 1;
 
     private final Cluster cluster;
     private final boolean controller;
+    private final Zones zones;
 
     /** Of a driver with or without the service Controller. */
-    Identity(Cluster cluster, boolean controller) {
+    Identity(Cluster cluster, boolean controller, Zones zones) {
+        this.zones = zones;
         this.cluster = cluster;
         this.controller = controller;
     }
@@ -44,13 +48,20 @@ final class Identity {
         return new PluginInfo(DRIVER, Version.CURRENT, Map.of());
     }
 
-    /** Without topology: nodes would have to say where they are before anything was provisioned. */
     private PluginCapabilities capabilities() {
-        PluginCapability growth =
-                new PluginCapability(Optional.empty(), Optional.of(new Expansion(ONLINE)));
-        PluginCapability service =
-                new PluginCapability(Optional.of(new Service(CONTROLLER)), Optional.empty());
-        return new PluginCapabilities(controller ? List.of(service, growth) : List.of(growth));
+        List<PluginCapability> all = new ArrayList<>();
+        if (controller) {
+            all.add(service(CONTROLLER));
+        }
+        if (zones.told()) {
+            all.add(service(TOPOLOGY));
+        }
+        all.add(new PluginCapability(Optional.empty(), Optional.of(new Expansion(ONLINE))));
+        return new PluginCapabilities(all);
+    }
+
+    private static PluginCapability service(int type) {
+        return new PluginCapability(Optional.of(new Service(type)), Optional.empty());
     }
 
     /** Without the metadata group it is not ready, and not ill either: a new start helps nobody. */

@@ -23,11 +23,13 @@ import io.ashlar.ops.csi.message.NodeCalls.Stage;
 import io.ashlar.ops.csi.message.NodeCalls.Stats;
 import io.ashlar.ops.csi.message.NodeCalls.Usages;
 import io.ashlar.ops.csi.message.Volume;
+import io.ashlar.ops.csi.message.Volume.Topology;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +48,7 @@ final class Node {
      *
      * @param mostVolumes 0 if nobody counts
      */
-    record Place(String id, long mostVolumes) {}
+    record Place(String id, long mostVolumes, Supplier<Optional<Topology>> topology) {}
 
     private final Place here;
     private final Cluster cluster;
@@ -73,9 +75,8 @@ final class Node {
         methods.add("Node/NodeExpandVolume", Expand.class, this::expand);
     }
 
-    /** No topology: any node reaches any volume. */
     private Info info() {
-        return new Info(here.id(), here.mostVolumes(), Optional.empty());
+        return new Info(here.id(), here.mostVolumes(), here.topology().get());
     }
 
     private VolumeRow row(String volume) {

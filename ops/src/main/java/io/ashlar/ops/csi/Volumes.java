@@ -53,10 +53,12 @@ final class Volumes {
     private static final int USUAL_MIRRORS = 3;
 
     private final Cluster cluster;
+    private final Zones zones;
     private final MasterKeys keys;
     private final OneAtATime turns;
 
-    Volumes(Cluster cluster, MasterKeys keys, OneAtATime turns) {
+    Volumes(Cluster cluster, Zones zones, MasterKeys keys, OneAtATime turns) {
+        this.zones = zones;
         this.cluster = cluster;
         this.keys = keys;
         this.turns = turns;
@@ -77,6 +79,7 @@ final class Volumes {
         List<Capability> uses = Requests.required(wanted.capabilities());
         VolumePolicy policy = policy(wanted.parameters());
         Requests.known(wanted.mutable().keySet(), Set.of());
+        List<Volume.Topology> usedFrom = zones.ofVolume(wanted.topology());
         return turns.on(
                 name,
                 () -> {
@@ -93,7 +96,7 @@ final class Volumes {
                                             name,
                                             Map.of(),
                                             wanted.source(),
-                                            List.of())));
+                                            usedFrom)));
                 });
     }
 
@@ -324,6 +327,9 @@ final class Volumes {
     /** What devices have left that is promised to no volume yet, over the copies of a new one. */
     private Capacity capacity(GetCapacity question) {
         VolumePolicy policy = policy(question.parameters());
+        if (!zones.serves(question.topology())) {
+            return new Capacity(0, Optional.empty());
+        }
         Answer.Servers servers = cluster.ask(new Query.ListServers(), Answer.Servers.class);
         long free = 0;
         for (int i = 0; i < servers.devices().size(); i++) {

@@ -14,10 +14,12 @@ import io.ashlar.common.rpc.Status;
 import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
+import io.ashlar.ops.csi.message.ControllerCalls.Capacity;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateSnapshot;
 import io.ashlar.ops.csi.message.ControllerCalls.CreateVolume;
 import io.ashlar.ops.csi.message.ControllerCalls.Created;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
+import io.ashlar.ops.csi.message.ControllerCalls.GetCapacity;
 import io.ashlar.ops.csi.message.ControllerCalls.OneVolume;
 import io.ashlar.ops.csi.message.ControllerCalls.Publish;
 import io.ashlar.ops.csi.message.ControllerCalls.Published;
@@ -281,7 +283,7 @@ class CsiRulesIT {
 
     /** With one nothing is provisioned before nodes say where they are. */
     @Test
-    void thereIsNoTopology(LocalCluster cluster, @TempDir Path scratch) {
+    void thereIsNoTopologyUnasked(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
             List<Service> services =
                     driver
@@ -298,6 +300,48 @@ class CsiRulesIT {
                     Optional.empty(),
                     driver.call("Node/NodeGetInfo", new Nothing(), NodeCalls.Info.class)
                             .topology());
+        }
+    }
+
+    private static Volume.Topology zone(String name) {
+        return new Volume.Topology(Map.of("topology.csi.ashlar.io/zone", name));
+    }
+
+    private static CreateVolume createIn(Volume.Topology... requisite) {
+        Volume.Wanted wanted = new Volume.Wanted(List.of(requisite), List.of());
+        return new CreateVolume(
+                "zoned",
+                Optional.empty(),
+                List.of(ALONE),
+                TWO,
+                Optional.empty(),
+                Optional.of(wanted),
+                Map.of());
+    }
+
+    private static long capacityIn(CsiDriver driver, String zone) {
+        GetCapacity question = new GetCapacity(List.of(), TWO, Optional.of(zone(zone)));
+        return driver.call("Controller/GetCapacity", question, Capacity.class).available();
+    }
+
+    /** Each server of the cluster is a zone of its name. */
+    @Test
+    void topologyKeepsPodsWhereServersAre(LocalCluster cluster, @TempDir Path scratch) {
+        try (CsiDriver driver = CsiDriver.start(cluster, scratch, "server-2", "--topology")) {
+            assertEquals(
+                    Optional.of(zone("server-2")),
+                    driver.call("Node/NodeGetInfo", new Nothing(), NodeCalls.Info.class)
+                            .topology());
+            assertEquals(0, capacityIn(driver, "far"));
+            assertTrue(capacityIn(driver, "server-1") > 0);
+
+            assertEquals(
+                    Status.RESOURCE_EXHAUSTED,
+                    driver.refused("Controller/CreateVolume", createIn(zone("far"))));
+            assertEquals(List.of(), volumes(driver, 0));
+            assertEquals(
+                    List.of(zone("server-1"), zone("server-2"), zone("server-3")),
+                    made(driver, createIn(zone("far"), zone("server-3"))).topology());
         }
     }
 

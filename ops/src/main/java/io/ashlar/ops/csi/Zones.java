@@ -1,0 +1,85 @@
+package io.ashlar.ops.csi;
+
+import io.ashlar.common.rpc.CallFailure;
+import io.ashlar.common.rpc.Status;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.ops.csi.message.Volume.Topology;
+import io.ashlar.ops.csi.message.Volume.Wanted;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Topology: pods are kept in the zones that have servers. Any server serves any volume, so what
+ * Kubernetes was told of a volume stays true while its mirrors move.
+ *
+ * @param told whether Kubernetes is told; then nothing is provisioned before nodes say where they
+ *     are
+ */
+record Zones(Cluster cluster, boolean told) {
+
+    private static final String KEY = "topology." + Identity.DRIVER + "/zone";
+
+    /** Of a node that is in no zone. */
+    private static final String NONE = "none";
+
+    private static final Pattern LABEL = Pattern.compile("\\p{Alnum}([\\w.-]{0,61}\\p{Alnum})?");
+
+    /** Where a node is: as given, or where the server of its name is. */
+    Optional<Topology> ofNode(String name, Optional<String> given) {
+        return told
+                ? Optional.of(topology(given.orElseGet(() -> ofServer(name))))
+                : Optional.empty();
+    }
+
+    private String ofServer(String name) {
+        return servers()
+                .filter(row -> row.id().name().equalsIgnoreCase(name))
+                .map(ServerRow::zone)
+                .findFirst()
+                .orElse(NONE);
+    }
+
+    /** From where a new volume is to be used; empty for anywhere. */
+    List<Topology> ofVolume(Optional<Wanted> wanted) {
+        if (!told) {
+            return List.of();
+        }
+        List<Topology> served = served();
+        List<Topology> requisite = wanted.map(Wanted::requisite).orElse(List.of());
+        if (!requisite.isEmpty() && Collections.disjoint(served, requisite)) {
+            throw new CallFailure(
+                    Status.RESOURCE_EXHAUSTED,
+                    "no server is in " + requisite.stream().map(Topology::segments).toList());
+        }
+        return served;
+    }
+
+    /** Whether volumes can be made for a place. */
+    boolean serves(Optional<Topology> place) {
+        return !told || place.isEmpty() || served().contains(place.get());
+    }
+
+    private List<Topology> served() {
+        return servers().map(ServerRow::zone).distinct().sorted().map(Zones::topology).toList();
+    }
+
+    private Stream<ServerRow> servers() {
+        return cluster.ask(new Query.ListServers(), Answer.Servers.class).servers().stream();
+    }
+
+    private static Topology topology(String zone) {
+        if (!LABEL.matcher(zone).matches()) {
+            throw new CallFailure(
+                    Status.FAILED_PRECONDITION,
+                    "zone '%s' is no label: up to 63 letters and digits, '-', '_', '.' between"
+                            .formatted(zone));
+        }
+        return new Topology(Map.of(KEY, zone));
+    }
+}
