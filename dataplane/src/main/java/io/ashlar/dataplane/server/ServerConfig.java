@@ -49,7 +49,7 @@ public record ServerConfig(
         Advertised advertised) {
 
     /** 256 MiB/s: a quarter of what one resync can do on a fast disk. */
-    public static final long DEFAULT_RESYNC = 256L << 20;
+    public static final long DEFAULT_RESYNC = 512L << 20;
 
     /**
      * 1 GiB, taken as blocks are written: the maps of 256 GiB in memory, of the rest on the device.

@@ -138,7 +138,7 @@ final class ServerCommand implements Runnable {
     @Option(
             names = "--resync-rate",
             paramLabel = "SIZE",
-            description = "Bytes a second that a volume copies to returning mirrors (256MiB).")
+            description = "Bytes a second that a volume copies to returning mirrors (512MiB).")
     private ByteSize resyncRate = new ByteSize(ServerConfig.DEFAULT_RESYNC);
 
     @Option(
