@@ -39,12 +39,22 @@ def until(what, look, limit, pause=0.05):
         time.sleep(pause)
 
 
+def master_key(directory: pathlib.Path) -> str:
+    """Makes one, and returns the option that names it."""
+    file = directory / "master.keys"
+    file.touch(mode=0o600)
+    file.write_text(f"trial {os.urandom(32).hex()}\n")
+    return f"--master-key={file}"
+
+
 class Cluster:
     """Three metadata peers and some servers, until closed."""
 
-    def __init__(self, directory, *options):
+    def __init__(self, directory, *options, encrypted=False):
         self.directory = directory
-        run(OPS / "local-cluster", "start", "--dir", directory, *options)
+        self.key = [master_key(directory.parent)] if encrypted else []
+        run(OPS / "local-cluster", "start", "--dir", directory, *options,
+            *(f"--server-option={option}" for option in self.key))
         self.look()
 
     def look(self):
@@ -67,6 +77,9 @@ class Cluster:
 
     def ashlar(self, *words):
         return run(OPS / "bin" / "ashlar", "--metadata", self.env["metadata"], *words)
+
+    def create(self, name: str, size: int | str) -> None:
+        self.ashlar("volume", "create", name, "--size", size, *self.key)
 
     def volume(self, name):
         return json.loads(self.ashlar("-o", "json", "volume", "show", name))
@@ -179,7 +192,7 @@ class Cluster:
             image = scratch / f"{volume}-{server}.img"
             image.unlink(missing_ok=True)
             run(OPS / "bin" / "ashlar", "device", "export", self.env["devices"][server][0],
-                "--volume", volume, "--to", image)
+                "--volume", volume, "--to", image, *self.key)
             images.append(image)
         try:
             return [f"{image.name} differs from {images[0].name}" for image in images[1:]

@@ -28,7 +28,7 @@ class Kept:
         with open(self.image, "wb") as file:
             for _ in range(mebibytes):
                 file.write(generator.randbytes(1 << 20))
-        self.cluster.ashlar("volume", "create", self.name, "--size", mebibytes << 20)
+        self.cluster.create(self.name, mebibytes << 20)
         trial.compared.append(self.name)
         run("nbdcopy", "--flush", self.image, self.uri("server-1"))
 
@@ -110,7 +110,7 @@ def drain(trial, server, kept):
     kept.check(next(s for s in trial.cluster.servers if s != server))
     come_back_empty(trial, server)
     trial.cluster.ashlar("server", "undrain", server)
-    trial.cluster.ashlar("volume", "create", f"{trial.volume}-after", "--size", "1MiB")
+    trial.cluster.create(f"{trial.volume}-after", "1MiB")
     trial.expect(any(devices(trial, server).values()), f"{server} gets mirrors again")
     trial.cluster.ashlar("volume", "delete", f"{trial.volume}-after")
     kept.done()

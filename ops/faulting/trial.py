@@ -6,6 +6,7 @@ import json
 import time
 
 import history
+import records
 import resent
 from cluster import Load, until
 
@@ -126,7 +127,7 @@ class Trial:
 
     def ballast(self):
         """A client of a volume of its own, which can fill the devices."""
-        self.cluster.ashlar("volume", "create", "ballast", "--size", BALLAST_BYTES)
+        self.cluster.create("ballast", BALLAST_BYTES)
         ballast = Load("ballast", self.directory / "ballast", self.cluster.uris("ballast", "server-2"),
                        1, "--fill")
         self.loads.append(ballast)
@@ -151,15 +152,15 @@ class Trial:
 
     def damage(self, stamps):
         """In the device files of the coordinator, wherever those blocks are."""
+        mirror, = (m["id"] for m in self.shown["mirrors"]
+                   if m["server"] == self.coordinator())
+        blocks = {1 + i * self.scenario.stride for i in range(len(stamps))}
         for path in self.cluster.files(self.coordinator()):
-            content = path.read_bytes()
             with open(path, "r+b", buffering=0) as file:
-                for stamp in stamps:
-                    at = content.find(stamp.to_bytes(8, "little") * (BLOCK // 8))
-                    if at >= 0:
-                        file.seek(at + 1000)
-                        file.write(b"damaged!")
-                        self.damaged += 1
+                for at in records.payloads(path, mirror, blocks):
+                    file.seek(at + 1000)
+                    file.write(b"damaged!")
+                    self.damaged += 1
 
     damaged = 0
 
@@ -233,7 +234,7 @@ class Trial:
 
     def run(self):
         try:
-            self.cluster.ashlar("volume", "create", self.volume, "--size",
+            self.cluster.create(self.volume,
                                 self.scenario.blocks * self.scenario.stride * BLOCK)
             writer = self.writer()
             # First, so that its server coordinates.
