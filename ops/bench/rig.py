@@ -1,0 +1,97 @@
+"""What the benchmarks over NBD share: a cluster of processes, and fio."""
+
+import contextlib
+import json
+import os
+import pathlib
+import subprocess
+import sys
+from collections.abc import Iterable, Iterator
+from typing import Any
+
+OPS = pathlib.Path(__file__).resolve().parents[1]
+TICKS = os.sysconf("SC_CLK_TCK")
+IDLE_CLIENT = ("import nbd, sys; h = nbd.NBD(); h.connect_uri(sys.argv[1]); "
+               "print(flush=True); sys.stdin.read()")
+
+
+def output_of(*command: object) -> str:
+    words = [str(word) for word in command]
+    done = subprocess.run(words, stdout=subprocess.PIPE, text=True)
+    if done.returncode:
+        sys.exit(f"bench: '{' '.join(words)}' ended with {done.returncode}")
+    return done.stdout
+
+
+def cpu_seconds(pids: Iterable[int]) -> float:
+    total = 0
+    for pid in pids:
+        stat = pathlib.Path(f"/proc/{pid}/stat").read_text()
+        fields = stat[stat.rindex(")") + 2:].split()
+        total += int(fields[11]) + int(fields[12])
+    return total / TICKS
+
+
+def resident_mib(pids: Iterable[int]) -> int:
+    pages = sum(int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[1])
+                for pid in pids)
+    return pages * os.sysconf("SC_PAGE_SIZE") >> 20
+
+
+def nbd(uri: str) -> list[str]:
+    return ["--ioengine=nbd", "--thread", f"--uri={uri}"]
+
+
+def fio(*options: str) -> dict[str, float]:
+    """Counts reads and writes; latencies are of those that were more."""
+    text = output_of("fio", "--name=load", *options, "--randrepeat=0",
+                     "--norandommap", "--refill_buffers",
+                     "--output-format=json")
+    # With --output-format=json fio still prints a line of its own before.
+    job = json.loads(text[text.index("{"):])["jobs"][0]
+    both = [job["read"], job["write"]]
+    nanos = max(both, key=lambda side: int(side["total_ios"]))["clat_ns"]
+    return {"ios": sum(side["total_ios"] for side in both),
+            "iops": sum(side["iops"] for side in both),
+            "p50us": nanos["percentile"]["50.000000"] / 1000,
+            "p99us": nanos["percentile"]["99.000000"] / 1000,
+            "maxus": nanos["max"] / 1000}
+
+
+class Cluster(contextlib.ExitStack):
+    """Six processes of the build that `ops` belongs to, until it is left."""
+
+    def __init__(self, directory: pathlib.Path, *options: str,
+                 ops: pathlib.Path = OPS) -> None:
+        super().__init__()
+        self.directory, self.ops = directory, ops
+        self.control("start", *options)
+        self.callback(self.control, "stop")
+        self.env = json.loads(self.control("env"))
+
+    def control(self, *words: str) -> str:
+        return output_of(self.ops / "local-cluster", *words,
+                         "--dir", self.directory)
+
+    def ashlar(self, *words: object) -> Any:
+        return json.loads(output_of(
+            self.ops / "bin/ashlar", "--metadata", self.env["metadata"],
+            "-o", "json", *words))
+
+    def uri(self, volume: str, server: str = "server-1") -> str:
+        return f"{self.env['nbd'][server]}/{volume}"
+
+    def create(self, volume: str, size: int, *options: str) -> None:
+        """The first server coordinates it from now on."""
+        self.ashlar("volume", "create", volume, "--size", size, *options)
+        self.enter_context(attached(self.uri(volume)))
+
+
+@contextlib.contextmanager
+def attached(uri: str) -> Iterator[None]:
+    with subprocess.Popen(["/usr/bin/python3", "-c", IDLE_CLIENT, uri],
+                          stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE) as client:
+        if not (client.stdout and client.stdout.readline()):
+            sys.exit(f"bench: {uri} cannot be attached")
+        yield
