@@ -21,7 +21,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A mirror on a simulated device: what follows from replaying its journal, with an undo for every
@@ -61,6 +64,10 @@ final class ModelMirror {
     private final MirrorLabel label;
     private final Cell[] cells;
     private BitSet touched = new BitSet();
+
+    /** Stale, and readable again: the adoption of an override may have come too early for them. */
+    private final Set<Cell> healed = Collections.newSetFromMap(new IdentityHashMap<>());
+
     private Standing standing = Standing.NEW;
     private Position last = Position.START;
     private BlockSet stale = new BlockSet();
@@ -110,7 +117,7 @@ final class ModelMirror {
         return stale;
     }
 
-    /** What is stale and not rotten. */
+    /** What is stale, and was not rotten while it was. */
     BlockSet readableStale() {
         if (stale.isEmpty()) {
             return stale;
@@ -119,7 +126,7 @@ final class ModelMirror {
         for (int page : stale.pages()) {
             for (int index : BlockSet.indexes(stale.mask(page))) {
                 long block = (long) page * Blocks.PER_PAGE + index;
-                if (cell(block).rotten()) {
+                if (cell(block).rotten() || healed.contains(cell(block))) {
                     readable.remove(new BlockRange(block, 1));
                 }
             }
@@ -146,6 +153,9 @@ final class ModelMirror {
 
     void rot(int block, boolean yes) {
         cells[block] = cells[block].rotted(yes);
+        if (!yes && stale.intersects(new BlockRange(block, 1))) {
+            healed.add(cells[block]);
+        }
         touched.set(block);
     }
 
