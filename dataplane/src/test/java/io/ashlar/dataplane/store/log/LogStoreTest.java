@@ -34,11 +34,14 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.model.EpochStart;
+import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -365,5 +368,38 @@ class LogStoreTest {
 
     private static StoreRequest.Append append(JournalRecord record) {
         return new StoreRequest.Append(record);
+    }
+
+    @Test
+    void whatIsPluggedIsDoneWhenItIsUnplugged() throws Exception {
+        CompletableFuture<StoreAnswer> synced = new CompletableFuture<>();
+        store.submitPlugged(M1, write(1, 1, 10, payload(1, 3)), _ -> {});
+        store.submitPlugged(M1, new StoreRequest.Sync(), synced::complete);
+
+        store.unplug();
+
+        assertEquals(new StoreAnswer.Done(), synced.get(30, TimeUnit.SECONDS));
+        assertEquals(payload(1, 3), asker.read(M1, range(10, 3)));
+    }
+
+    /** Long before the device is short of space, or a checkpoint is due for recovery's sake. */
+    @Test
+    void segmentsThatWereOverwrittenAreUsedAgainSoon(@TempDir Path large) throws IOException {
+        store.close();
+        DeviceFormat.format(large, DEVICE, CLUSTER, ByteSize.parse("512MiB"));
+        store =
+                LogStore.open(
+                        large, CLUSTER, new LogOptions(4 << 20, 1 << 20, 128 << 20, 0, 256, 1));
+        asker = new Asker(store);
+        asker.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        Change mebibyte = new Change.Data(range(0, 256), payload(1, 256));
+
+        for (long seq = 1; seq <= 100; seq++) {
+            asker.done(M1, write(1, seq, mebibyte, seq - 1));
+            asker.done(M1, new StoreRequest.Sync());
+        }
+
+        long length = Files.size(large.resolve("log"));
+        assertTrue(length < 80 << 20, length + " bytes");
     }
 }
