@@ -1,101 +1,67 @@
 package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * A client for many requests at once over one connection: each is asked by a thread that waits for
- * its answer. Thread-safe. Failures are {@link StorageException}s.
+ * A client for many requests at once, each asked by a thread that waits for its answer. When its
+ * server is gone it attaches at the next, and asks again what was not answered. Thread-safe.
+ * Failures are {@link StorageException}s.
  */
 public final class BulkClient implements AutoCloseable {
-
-    /** The longest read or write. */
-    public static final int MOST_BYTES = 32 << 20;
 
     /** Of one context, how a range begins. */
     public record Run(long length, int flags) {}
 
-    private static final int REQUEST = 0x25609513;
-    private static final int SIMPLE_REPLY = 0x67446698;
-    private static final int CHUNK = 0x668e33ef;
-    private static final int REQUEST_BYTES = 28;
+    /** So many connections may break under one request. */
+    private static final int ATTEMPTS = 5;
 
-    private static final short READ = 0;
-    private static final short WRITE = 1;
-    private static final short DISCONNECT = 2;
-    private static final short FLUSH = 3;
-    private static final short WRITE_ZEROES = 6;
-    private static final short BLOCK_STATUS = 7;
+    private final BulkExport export;
+    private final List<String> contexts;
+    private final List<HostPort> servers;
+    private volatile BulkConnection connection;
+    private Optional<StorageException> over = Optional.empty();
 
-    private static final int DONE = 1;
-    private static final int OFFSET_DATA = 1;
-    private static final int OFFSET_HOLE = 2;
-    private static final int STATUS = 5;
-    private static final int ERROR_BIT = 0x8000;
-
-    private final HostPort server;
-    private final SocketWire wire;
-    private final NbdHandshake.Export export;
-    private final List<Integer> contexts;
-    private final ReentrantLock sending = new ReentrantLock();
-    private final Map<Long, Request> open = new ConcurrentHashMap<>();
-    private final AtomicLong cookies = new AtomicLong();
-    private volatile Optional<StorageException> broken = Optional.empty();
-
-    /** What is asked for, and what has arrived of it. */
-    private static final class Request {
-
-        private final long offset;
-        private final byte[] data;
-        private final Map<Integer, List<Run>> runs = new ConcurrentHashMap<>();
-        private final CompletableFuture<Request> answer = new CompletableFuture<>();
-        private Optional<StorageException> error = Optional.empty();
-
-        Request(long offset, byte[] data) {
-            this.offset = offset;
-            this.data = data;
-        }
-
-        void end() {
-            error.ifPresentOrElse(answer::completeExceptionally, () -> answer.complete(this));
-        }
-    }
-
-    private BulkClient(
-            HostPort server, SocketWire wire, NbdHandshake.Export export, List<Integer> contexts) {
-        this.server = server;
-        this.wire = wire;
+    private BulkClient(BulkExport export, List<String> contexts) {
         this.export = export;
         this.contexts = contexts;
+        this.servers = new ArrayList<>(export.servers());
+        this.connection = connect();
     }
 
     /**
-     * Attaches to the first of some servers that serves a volume or snapshot.
+     * Attaches at the first server that serves it.
      *
      * @param contexts metadata contexts, in the order in which {@link #status} answers
      * @throws StorageException with what each server says if none serves
      */
-    public static BulkClient attach(
-            List<HostPort> servers, String export, List<String> contexts, Optional<TlsFiles> tls) {
+    public static BulkClient attach(BulkExport export, List<String> contexts) {
+        return new BulkClient(export, contexts);
+    }
+
+    private BulkConnection connect() {
+        BulkConnection found = firstThatServes();
+        try {
+            export.confirm().run();
+            return found;
+        } catch (StorageException e) {
+            found.close();
+            throw e;
+        }
+    }
+
+    private BulkConnection firstThatServes() {
         List<String> failures = new ArrayList<>();
         ErrorCode code = ErrorCode.UNAVAILABLE;
         for (HostPort server : servers) {
             try {
-                return attach(server, export, contexts, tls);
+                return BulkConnection.attach(server, export, contexts);
             } catch (StorageException e) {
                 code = e.code();
                 failures.add(server + ": " + e.getMessage());
@@ -104,219 +70,81 @@ public final class BulkClient implements AutoCloseable {
         throw new StorageException(
                 code,
                 "no server serves '%s' to this machine: %s"
-                        .formatted(export, String.join("; ", failures)));
+                        .formatted(export.name(), String.join("; ", failures)));
     }
 
-    private static BulkClient attach(
-            HostPort server, String export, List<String> contexts, Optional<TlsFiles> tls) {
-        SocketWire wire = SocketWire.connect(server, ServerLink.GREETING);
-        try {
-            wire.patience(ServerLink.GREETING);
-            NbdHandshake handshake = new NbdHandshake(wire);
-            handshake.begin();
-            if (tls.isPresent()) {
-                handshake.startTls();
-                wire.encrypt(tls.get());
+    /** The first thread that comes does it for all. */
+    private synchronized void reconnect() {
+        if (over.isEmpty() && connection.broken()) {
+            servers.remove(connection.server());
+            servers.addLast(connection.server());
+            try {
+                connection = connect();
+            } catch (StorageException e) {
+                over = Optional.of(e);
             }
-            wire.patience(ServerLink.TAKEOVER);
-            handshake.structuredReplies();
-            List<Integer> ids = contexts.isEmpty() ? List.of() : handshake.select(export, contexts);
-            BulkClient client = new BulkClient(server, wire, handshake.go(export), ids);
-            wire.patience(Duration.ZERO);
-            Thread.ofVirtual().name("replies of " + server).start(client::receive);
-            return client;
-        } catch (StorageException e) {
-            wire.close();
-            throw e;
         }
+        if (over.isPresent()) {
+            throw over.get();
+        }
+    }
+
+    private <T> T ask(Function<BulkConnection, T> request) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return request.apply(connection);
+            } catch (StorageException e) {
+                // An error that a server answers has another code: a flush tells of a loss only
+                // once (P5).
+                if (e.code() != ErrorCode.UNAVAILABLE || attempt == ATTEMPTS) {
+                    throw e;
+                }
+                reconnect();
+            }
+        }
+    }
+
+    private void tell(Consumer<BulkConnection> request) {
+        ask(at -> {
+            request.accept(at);
+            return at;
+        });
     }
 
     /** The size of what is attached. */
     public long bytes() {
-        return export.bytes();
+        return connection.bytes();
     }
 
     /** Reads at an offset in bytes. */
     public byte[] read(long offset, int length) {
-        Request request = new Request(offset, new byte[length]);
-        return ask(READ, length, request, new byte[0], 0, 0).data;
+        return ask(at -> at.read(offset, length));
     }
 
     /** Writes a part of an array. */
     public void write(long offset, byte[] data, int from, int count) {
-        ask(WRITE, count, new Request(offset, new byte[0]), data, from, count);
+        tell(at -> at.write(offset, data, from, count));
     }
 
     /** Zeros a range and gives its space back. */
     public void zero(long offset, long length) {
-        long at = offset;
-        while (at < offset + length) {
-            int part = (int) Math.min(1 << 30, offset + length - at);
-            ask(WRITE_ZEROES, part, new Request(at, new byte[0]), new byte[0], 0, 0);
-            at += part;
-        }
+        tell(at -> at.zero(offset, length));
     }
 
-    /** Makes durable what was written. */
+    /** Makes durable what was written, through whichever server. */
     public void flush() {
-        ask(FLUSH, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
+        tell(BulkConnection::flush);
     }
 
     /** How a range, at most 2 GiB, begins in each context; at least one run each. */
     public List<List<Run>> status(long offset, int length) {
-        Request request = new Request(offset, new byte[0]);
-        Map<Integer, List<Run>> runs = ask(BLOCK_STATUS, length, request, new byte[0], 0, 0).runs;
-        if (!runs.keySet().containsAll(contexts)) {
-            throw failed("it answers a block status without its contexts");
-        }
-        return contexts.stream().map(runs::get).toList();
-    }
-
-    private static byte[] header(short type, long cookie, long offset, int length) {
-        return ByteBuffer.allocate(REQUEST_BYTES)
-                .putInt(REQUEST)
-                .putShort((short) 0)
-                .putShort(type)
-                .putLong(cookie)
-                .putLong(offset)
-                .putInt(length)
-                .array();
-    }
-
-    private Request ask(short type, int length, Request request, byte[] data, int from, int count) {
-        long cookie = cookies.incrementAndGet();
-        open.put(cookie, request);
-        byte[] head = header(type, cookie, request.offset, length);
-        sending.lock();
-        try {
-            wire.send(data, from, count, Optional.of(head));
-        } catch (StorageException e) {
-            breakOff(e);
-        } finally {
-            sending.unlock();
-        }
-        broken.ifPresent(request.answer::completeExceptionally);
-        try {
-            return request.answer.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof StorageException why
-                    ? new StorageException(why.code(), server + ": " + why.getMessage(), why)
-                    : e;
-        }
-    }
-
-    private void receive() {
-        try {
-            while (broken.isEmpty()) {
-                receiveOne();
-            }
-        } catch (StorageException e) {
-            breakOff(e);
-        }
-    }
-
-    private void breakOff(StorageException why) {
-        broken = Optional.of(why);
-        open.values().forEach(request -> request.answer.completeExceptionally(why));
-        wire.close();
-    }
-
-    private void receiveOne() {
-        int magic = ByteBuffer.wrap(wire.receive(4)).getInt();
-        if (magic == SIMPLE_REPLY) {
-            ByteBuffer reply = ByteBuffer.wrap(wire.receive(12));
-            int error = reply.getInt();
-            long cookie = reply.getLong();
-            Request request = request(cookie);
-            if (error != 0) {
-                request.error = Optional.of(refused(error, ""));
-            }
-            open.remove(cookie);
-            request.end();
-        } else if (magic == CHUNK) {
-            ByteBuffer head = ByteBuffer.wrap(wire.receive(16));
-            int flags = head.getShort();
-            int type = Short.toUnsignedInt(head.getShort());
-            long cookie = head.getLong();
-            Request request = request(cookie);
-            take(request, type, head.getInt());
-            if ((flags & DONE) != 0) {
-                open.remove(cookie);
-                request.end();
-            }
-        } else {
-            throw failed("it sends what is no reply");
-        }
-    }
-
-    private Request request(long cookie) {
-        Request request = open.get(cookie);
-        if (request == null) {
-            throw failed("it answers what was not asked");
-        }
-        return request;
-    }
-
-    private void take(Request request, int type, int length) {
-        if (type == OFFSET_DATA && length > 8) {
-            int at = within(request, ByteBuffer.wrap(wire.receive(8)).getLong(), length - 8);
-            wire.receive(request.data, at, length - 8);
-        } else if (type == OFFSET_HOLE && length == 12) {
-            ByteBuffer hole = ByteBuffer.wrap(wire.receive(12));
-            within(request, hole.getLong(), hole.getInt()); // the array has zeros already
-        } else if (length < 0 || length > MOST_BYTES) {
-            throw failed("it sends a reply of " + length + " bytes");
-        } else {
-            take(request, type, ByteBuffer.wrap(wire.receive(length)));
-        }
-    }
-
-    private int within(Request request, long offset, int length) {
-        long at = offset - request.offset;
-        if (at < 0 || length < 0 || at + length > request.data.length) {
-            throw failed("it sends bytes that nobody asked for");
-        }
-        return (int) at;
-    }
-
-    private void take(Request request, int type, ByteBuffer payload) {
-        if (type == STATUS) {
-            int context = payload.getInt();
-            List<Run> runs = new ArrayList<>(payload.remaining() / 8);
-            while (payload.hasRemaining()) {
-                runs.add(new Run(Integer.toUnsignedLong(payload.getInt()), payload.getInt()));
-            }
-            request.runs.put(context, runs);
-        } else if ((type & ERROR_BIT) != 0) {
-            int error = payload.getInt();
-            int length = Math.min(payload.getShort(), payload.remaining());
-            String text = StandardCharsets.UTF_8.decode(payload.slice(6, length)).toString();
-            request.error = Optional.of(refused(error, text));
-        }
-    }
-
-    private static StorageException refused(int error, String text) {
-        ErrorCode code = error == 28 ? ErrorCode.NO_SPACE : ErrorCode.IO; // ENOSPC
-        return new StorageException(code, text.isEmpty() ? "error " + error : text);
-    }
-
-    private static StorageException failed(String what) {
-        return new StorageException(ErrorCode.UNAVAILABLE, what);
+        return ask(at -> at.status(offset, length));
     }
 
     /** Ends the connection; what is under way fails. */
     @Override
-    public void close() {
-        sending.lock();
-        try {
-            if (broken.isEmpty()) {
-                wire.send(header(DISCONNECT, 0, 0, 0));
-            }
-        } catch (StorageException e) {
-            breakOff(e); // it is gone already
-        } finally {
-            sending.unlock();
-        }
-        breakOff(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));
+    public synchronized void close() {
+        over = Optional.of(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));
+        connection.close();
     }
 }

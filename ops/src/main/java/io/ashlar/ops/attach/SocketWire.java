@@ -23,11 +23,13 @@ final class SocketWire implements Wire, AutoCloseable {
 
     private static final int BUFFER_BYTES = 64 << 10;
 
+    private final Socket plain;
     private Socket socket;
     private DataInputStream in;
     private DataOutputStream out;
 
     private SocketWire(Socket socket) throws IOException {
+        this.plain = socket;
         this.socket = socket;
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));
         out =
@@ -131,6 +133,15 @@ final class SocketWire implements Wire, AutoCloseable {
             socket.close();
         } catch (IOException e) {
             throw broken(e);
+        }
+    }
+
+    /** Ends it at once, also while a thread sends: what has not left yet never arrives. */
+    void reset() {
+        try (plain) {
+            plain.setSoLinger(true, 0);
+        } catch (IOException e) {
+            // it is closed already
         }
     }
 

@@ -1,11 +1,10 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.config.HostPort;
-import io.ashlar.common.config.TlsFiles;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkExport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,20 +44,17 @@ public final class SnapshotSource {
 
     private final VolumeView view;
     private final SnapshotRow snapshot;
-    private final List<HostPort> servers;
-    private final Optional<TlsFiles> tls;
+    private final BulkExport export;
 
     /**
      * Of a snapshot that is taken.
      *
-     * @param servers by which it is read, the best first
+     * @param export by which it is read
      */
-    public SnapshotSource(
-            VolumeView view, SnapshotRow snapshot, List<HostPort> servers, Optional<TlsFiles> tls) {
+    public SnapshotSource(VolumeView view, SnapshotRow snapshot, BulkExport export) {
         this.view = view;
         this.snapshot = snapshot;
-        this.servers = servers;
-        this.tls = tls;
+        this.export = export;
     }
 
     /** What the tables say of its volume. */
@@ -73,12 +69,12 @@ public final class SnapshotSource {
 
     /** {@code VOLUME@NAME}. */
     public String name() {
-        return view.volume().name() + "@" + snapshot.name();
+        return export.name();
     }
 
     /** To read its bytes. */
     BulkClient open() {
-        return BulkClient.attach(servers, name(), List.of(), tls);
+        return BulkClient.attach(export, List.of());
     }
 
     /** What has data, in order; all else is zeros. */
@@ -121,7 +117,7 @@ public final class SnapshotSource {
     }
 
     private void survey(long from, long end, String context, Visitor visitor) {
-        try (BulkClient client = BulkClient.attach(servers, name(), List.of(context), tls);
+        try (BulkClient client = BulkClient.attach(export, List.of(context));
                 Ahead<Runnable> windows = new Ahead<>(WINDOWS, Runnable::run)) {
             for (long at = from; at < end; at += WINDOW_BYTES) {
                 long start = at;

@@ -152,7 +152,7 @@ final class Session {
     }
 
     /**
-     * Repeats what a busy machine has no answer to yet: for a group that runs in this process.
+     * Repeats what the group has no answer to yet: it is starting, or electing a leader.
      *
      * @throws StorageException the last one, after a minute
      */

@@ -10,11 +10,13 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.report.SnapshotDiffReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Finds snapshots by name, and tells what changed between two of them. */
 final class SnapshotDiff {
@@ -115,7 +117,10 @@ final class SnapshotDiff {
                                 new StorageException(
                                         ErrorCode.NOT_FOUND,
                                         "volume '" + volume + "' has no snapshot"));
-        return new SnapshotSource(view, row, Addresses.of(view, servers), session.tls());
+        Predicate<VolumeView> same =
+                now -> now.namedSnapshots().stream().anyMatch(other -> other.id().equals(row.id()));
+        return new SnapshotSource(
+                view, row, export(view, servers, volume + "@" + row.name(), same));
     }
 
     /** Attaches to a volume where it is served, or else anywhere. */
@@ -123,7 +128,25 @@ final class SnapshotDiff {
         VolumeView view = session.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
         List<ServerRow> servers =
                 session.ask(new Query.ListServers(), Answer.Servers.class).servers();
-        return BulkClient.attach(Addresses.of(view, servers), volume, List.of(), session.tls());
+        Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
+        return BulkClient.attach(export(view, servers, volume, same), List.of());
+    }
+
+    /** NBD knows only names, and what is deleted leaves its name to the next. */
+    private BulkExport export(
+            VolumeView view, List<ServerRow> servers, String name, Predicate<VolumeView> same) {
+        Query show = new Query.ShowVolume(view.volume().name());
+        Runnable confirm =
+                () -> {
+                    if (!same.test(
+                            Session.patiently(() -> session.ask(show, Answer.Volume.class))
+                                    .view())) {
+                        throw new StorageException(
+                                ErrorCode.NOT_FOUND, "'" + name + "' was deleted meanwhile");
+                    }
+                };
+        return new BulkExport(
+                Addresses.of(view, servers), name, session.tls(), confirm, BulkExport.PATIENCE);
     }
 
     private static SnapshotRow taken(VolumeView view, SnapshotName name) {

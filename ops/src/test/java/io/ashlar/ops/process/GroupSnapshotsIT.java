@@ -3,7 +3,6 @@ package io.ashlar.ops.process;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -12,12 +11,10 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,21 +32,12 @@ class GroupSnapshotsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int BLOCK = 4096;
 
-    private static BulkClient attach(LocalCluster cluster, String server, String name) {
-        URI uri = URI.create(cluster.uri(server, name));
-        return BulkClient.attach(
-                List.of(new HostPort(uri.getHost(), uri.getPort())),
-                name,
-                List.of(),
-                Optional.empty());
-    }
-
     private static void write(BulkClient client, long number) {
         client.write(0, ByteBuffer.allocate(BLOCK).putLong(number).array(), 0, BLOCK);
     }
 
     private static long number(LocalCluster cluster, String snapshot) {
-        try (BulkClient client = attach(cluster, "server-3", snapshot)) {
+        try (BulkClient client = cluster.attach("server-3", snapshot)) {
             return ByteBuffer.wrap(client.read(0, BLOCK)).getLong();
         }
     }
@@ -85,8 +73,8 @@ class GroupSnapshotsIT {
         AtomicLong written = new AtomicLong();
         String peers = cluster.env().get("metadata").asText();
         try (MetadataClient group = RaftMetadataClient.connect(peers);
-                BulkClient data = attach(cluster, "server-1", "tables");
-                BulkClient log = attach(cluster, "server-2", "journal")) {
+                BulkClient data = cluster.attach("server-1", "tables");
+                BulkClient log = cluster.attach("server-2", "journal")) {
             Thread database =
                     Thread.ofVirtual()
                             .start(() -> {

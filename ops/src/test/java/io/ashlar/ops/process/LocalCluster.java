@@ -3,6 +3,7 @@ package io.ashlar.ops.process;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -11,9 +12,12 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -293,6 +298,24 @@ final class LocalCluster implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Where a server takes NBD clients. */
+    HostPort nbd(String server) {
+        URI uri = URI.create(uri(server, ""));
+        return new HostPort(uri.getHost(), uri.getPort());
+    }
+
+    /** A client of a volume or snapshot that knows one server. */
+    BulkClient attach(String server, String name) {
+        return BulkClient.attach(
+                new BulkExport(
+                        List.of(nbd(server)),
+                        name,
+                        Optional.empty(),
+                        () -> {},
+                        BulkExport.PATIENCE),
+                List.of());
     }
 
     private static void deleteAll(Path root) {

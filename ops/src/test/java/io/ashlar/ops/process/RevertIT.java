@@ -5,12 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ashlar.common.config.HostPort;
 import io.ashlar.ops.attach.BulkClient;
-import java.net.URI;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,17 +17,8 @@ class RevertIT {
 
     private static final int SIZE = 8 << 20;
 
-    private static BulkClient attach(LocalCluster cluster, String name) {
-        URI uri = URI.create(cluster.uri("server-1", name));
-        return BulkClient.attach(
-                List.of(new HostPort(uri.getHost(), uri.getPort())),
-                name,
-                List.of(),
-                Optional.empty());
-    }
-
     private static byte[] content(LocalCluster cluster, String name) {
-        try (BulkClient client = attach(cluster, name)) {
+        try (BulkClient client = cluster.attach("server-1", name)) {
             return client.read(0, (int) client.bytes());
         }
     }
@@ -43,7 +30,7 @@ class RevertIT {
         new Random(3).nextBytes(monday);
         Arrays.fill(monday, 5 << 20, 6 << 20, (byte) 0);
         byte[] tuesday;
-        try (BulkClient client = attach(cluster, "data")) {
+        try (BulkClient client = cluster.attach("server-1", "data")) {
             client.write(0, monday, 0, SIZE);
             cluster.ashlar("snapshot", "create", "data@monday");
             client.write(8192, new byte[12288], 0, 12288);
