@@ -28,7 +28,7 @@ import java.util.function.Function;
  * Plans where mirrors are to be when a server or device has been gone for longer than the grace
  * period, or a server is to be drained: first one more mirror, then, once enough that stay are in
  * sync, the old one goes. Never the other way round, and never a member of an in-sync set. The
- * leader plans; every peer watches how long something has been gone ({@link Absences}), for it may
+ * leader plans; every peer watches how long something has been gone ({@link Outages}), for it may
  * lead next. For one thread.
  *
  * <p>What follows from the tables is planned, not what was planned before: a server that returns in
@@ -48,7 +48,7 @@ public final class Repairs {
     private static final ExtentId FIRST = new ExtentId(1);
     private static final ExtentId LAST = new ExtentId(Long.MAX_VALUE);
 
-    private final Absences absences = new Absences();
+    private final Outages outages = new Outages();
 
     /** Where the next look goes on, in the table unsettled and on each device. */
     private ExtentId next = FIRST;
@@ -63,7 +63,7 @@ public final class Repairs {
 
     /** A look at the tables of a peer that does not lead; time as for {@link #due}. */
     public void watch(TablesView tables, long now) {
-        absences.watch(tables, Set.of(), now);
+        outages.watch(tables, Set.of(), now);
     }
 
     /** What has to be planned now, as far as the tables alone tell. */
@@ -79,7 +79,7 @@ public final class Repairs {
      */
     public List<Command> due(TablesView tables, Set<ServerId> cutOff, long now) {
         long grace = tables.cluster().settings().repairAfter().toNanos();
-        absences.watch(tables, cutOff, now);
+        outages.watch(tables, cutOff, now);
         Set<DeviceId> leaving = leaving(tables, now, grace);
         List<Map.Entry<ExtentId, VolumeId>> unsettled =
                 tables.unsettled().page(next, LAST, EXTENTS_AT_ONCE);
@@ -147,13 +147,13 @@ public final class Repairs {
     private Set<DeviceId> leaving(TablesView tables, long now, long grace) {
         Set<ServerId> servers = new HashSet<>();
         for (ServerRow server : tables.servers().rows()) {
-            if (server.draining() || absences.gone(server.id(), grace, now)) {
+            if (server.draining() || outages.gone(server.id(), grace, now)) {
                 servers.add(server.id());
             }
         }
         Set<DeviceId> leaving = new HashSet<>();
         for (DeviceRow device : tables.devices().rows()) {
-            boolean lost = absences.failed(device.id(), grace, now);
+            boolean lost = outages.failed(device.id(), grace, now);
             boolean holdsAny =
                     tables.usage().get(device.id()).filter(u -> u.mirrors() > 0).isPresent();
             if (holdsAny && (lost || servers.contains(device.server()))) {

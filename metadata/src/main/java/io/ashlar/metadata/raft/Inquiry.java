@@ -77,7 +77,7 @@ final class Inquiry {
     }
 
     private Word ask(HostPort address) {
-        if (!Reunion.listens(address)) {
+        if (!PeerReconnect.listens(address)) {
             return new Word.Silence(PeerState.Role.UNREACHABLE, "not reached");
         }
         RaftPeerId id = Group.peerId(address);
@@ -114,7 +114,7 @@ final class Inquiry {
      * version does not understand the question, and says that it does not lead.
      */
     OptionalInt level(HostPort address) {
-        if (!Reunion.listens(address)) {
+        if (!PeerReconnect.listens(address)) {
             return OptionalInt.empty();
         }
         RaftPeerId id = Group.peerId(address);

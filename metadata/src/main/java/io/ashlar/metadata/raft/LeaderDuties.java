@@ -57,7 +57,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
-    private static final long REUNION_MILLIS = 250;
+    private static final long RECONNECT_MILLIS = 250;
 
     /** A look that fails again for the same reason is no news for a minute. */
     private static final long TOLD_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -80,11 +80,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Reachability reachability = new Reachability();
     private final ServerNews serverNews = new ServerNews();
     private final PeerLevels levels;
-    private final Doors doors = new Doors(Doors::connect, Thread::startVirtualThread);
+    private final ProcessProbe probe = new ProcessProbe(ProcessProbe::connect, Thread::startVirtualThread);
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final ScheduledExecutorService ticker;
-    private final Reunion reunion;
+    private final PeerReconnect peerReconnect;
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed = Observed.NOTHING;
     private Optional<LiveTables> tables = Optional.empty();
@@ -106,7 +106,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.ticker =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
-        this.reunion = new Reunion(this::others, this::led, Reunion::listens, this::reconnect);
+        this.peerReconnect = new PeerReconnect(this::others, this::led, PeerReconnect::listens, this::reconnect);
     }
 
     /** Begins to look; the server is running. */
@@ -119,12 +119,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         var _ = ticker.scheduleWithFixedDelay(this::tick, 0, every, TimeUnit.NANOSECONDS);
         var _ =
                 ticker.scheduleWithFixedDelay(
-                        this::reunite, 0, REUNION_MILLIS, TimeUnit.MILLISECONDS);
+                        this::findPeers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void reunite() {
+    private void findPeers() {
         try {
-            reunion.look();
+            peerReconnect.look();
         } catch (RuntimeException | Error e) { // thrown on, it would be the last look
             LOG.error("{}: looking for the other peers failed", config.id(), e);
         }
@@ -358,8 +358,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 serverNews.post(servers.problems());
             }
         }
-        doors.learn(view.servers().rows());
-        doors.knock(sessions.quiet(view, now), row -> ended(row, now));
+        probe.learn(view.servers().rows());
+        probe.knock(sessions.quiet(view, now), row -> ended(row, now));
         return due;
     }
 

@@ -363,7 +363,7 @@ final class VolumeCommands {
             @Option(names = "--accept-loss", description = "Do it.") boolean accept) {
         OverrideReport report =
                 session.converse(metadata -> {
-                    LastResort resort = new LastResort(metadata, name, mirror);
+                    VolumeOverride resort = new VolumeOverride(metadata, name, mirror);
                     return accept ? resort.accept(operator, reason) : resort.explain();
                 });
         session.print(report);

@@ -15,13 +15,13 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** When a server's process counts as ended before its session is over. */
-class DoorsTest {
+class ProcessProbeTest {
 
     private final List<ServerRow> ended = new ArrayList<>();
-    private Doors.Met meeting = Doors.Met.OPEN;
+    private ProcessProbe.Met meeting = ProcessProbe.Met.OPEN;
     private int knocks;
-    private final Doors doors =
-            new Doors(
+    private final ProcessProbe probe =
+            new ProcessProbe(
                     _ -> {
                         knocks++;
                         return meeting;
@@ -42,15 +42,15 @@ class DoorsTest {
     }
 
     private void quiet(long nonce) {
-        doors.learn(List.of(process(nonce)));
-        doors.knock(List.of(process(nonce)), ended::add);
+        probe.learn(List.of(process(nonce)));
+        probe.knock(List.of(process(nonce)), ended::add);
     }
 
     @Test
     void whoAcceptedAndRefusesHasEnded() {
         quiet(1);
         assertEquals(List.of(), ended);
-        meeting = Doors.Met.REFUSED;
+        meeting = ProcessProbe.Met.REFUSED;
         quiet(1);
         assertEquals(List.of(process(1)), ended);
     }
@@ -58,14 +58,14 @@ class DoorsTest {
     @Test
     void whoDoesNotAnswerMayBeAlive() {
         quiet(1);
-        meeting = Doors.Met.NOTHING;
+        meeting = ProcessProbe.Met.NOTHING;
         quiet(1);
         assertEquals(List.of(), ended);
     }
 
     @Test
     void whoNeverAcceptedIsBehindAFirewall() {
-        meeting = Doors.Met.REFUSED;
+        meeting = ProcessProbe.Met.REFUSED;
         quiet(1);
         quiet(1);
         assertEquals(List.of(), ended);
@@ -75,7 +75,7 @@ class DoorsTest {
     @Test
     void whatIsKnownOfAProcessSaysNothingOfTheNext() {
         quiet(1);
-        meeting = Doors.Met.REFUSED;
+        meeting = ProcessProbe.Met.REFUSED;
         quiet(2);
         assertEquals(List.of(), ended);
     }
@@ -85,8 +85,8 @@ class DoorsTest {
         HostPort address;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new HostPort("127.0.0.1", socket.getLocalPort());
-            assertEquals(Doors.Met.OPEN, Doors.connect(address));
+            assertEquals(ProcessProbe.Met.OPEN, ProcessProbe.connect(address));
         }
-        assertEquals(Doors.Met.REFUSED, Doors.connect(address));
+        assertEquals(ProcessProbe.Met.REFUSED, ProcessProbe.connect(address));
     }
 }

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>One thread calls it.
  */
-final class Reunion {
+final class PeerReconnect {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Reunion.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PeerReconnect.class);
     private static final int CONNECT_MILLIS = 200;
 
     private final Supplier<List<HostPort>> others;
@@ -37,7 +37,7 @@ final class Reunion {
      * @param listens whether a peer accepts connections
      * @param reconnect makes Ratis forget its connection to a peer, and how long it meant to wait
      */
-    Reunion(
+    PeerReconnect(
             Supplier<List<HostPort>> others,
             BooleanSupplier led,
             Predicate<HostPort> listens,

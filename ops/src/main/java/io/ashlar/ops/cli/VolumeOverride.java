@@ -25,13 +25,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** An operator's override (P6): what it would lose, and having it done. */
-final class LastResort {
+final class VolumeOverride {
 
     private final MetadataClient metadata;
     private final String volume;
     private final MirrorId chosen;
 
-    LastResort(MetadataClient metadata, String volume, long chosen) {
+    VolumeOverride(MetadataClient metadata, String volume, long chosen) {
         this.metadata = metadata;
         this.volume = volume;
         this.chosen = new MirrorId(chosen);

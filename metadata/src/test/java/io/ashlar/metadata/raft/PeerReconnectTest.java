@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** When a connection to another peer is made anew. */
-class ReunionTest {
+class PeerReconnectTest {
 
     private static final HostPort FIRST = new HostPort("127.0.0.1", 1);
     private static final HostPort SECOND = new HostPort("127.0.0.1", 2);
@@ -23,38 +23,38 @@ class ReunionTest {
     private final Set<HostPort> listening = new HashSet<>(Set.of(FIRST, SECOND));
     private final List<HostPort> reconnected = new ArrayList<>();
     private boolean led;
-    private final Reunion reunion =
-            new Reunion(
+    private final PeerReconnect peerReconnect =
+            new PeerReconnect(
                     () -> List.of(FIRST, SECOND), () -> led, listening::contains, reconnected::add);
 
     @Test
     void reconnectsOnceWhenAPeerIsBack() {
         listening.remove(FIRST);
-        reunion.look();
-        reunion.look();
+        peerReconnect.look();
+        peerReconnect.look();
         assertEquals(List.of(), reconnected);
 
         listening.add(FIRST);
-        reunion.look();
-        reunion.look();
+        peerReconnect.look();
+        peerReconnect.look();
         assertEquals(List.of(FIRST), reconnected);
     }
 
     @Test
     void leavesAloneWhoWasNeverAway() {
-        reunion.look();
+        peerReconnect.look();
         assertEquals(List.of(), reconnected);
     }
 
     @Test
     void leavesTheConnectionsOfALedGroupToItsLeader() {
         listening.remove(SECOND);
-        reunion.look();
+        peerReconnect.look();
         led = true;
-        reunion.look();
+        peerReconnect.look();
         listening.add(SECOND);
         led = false;
-        reunion.look();
+        peerReconnect.look();
         assertEquals(List.of(), reconnected);
     }
 
@@ -63,8 +63,8 @@ class ReunionTest {
         HostPort address;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new HostPort("127.0.0.1", socket.getLocalPort());
-            assertTrue(Reunion.listens(address));
+            assertTrue(PeerReconnect.listens(address));
         }
-        assertFalse(Reunion.listens(address));
+        assertFalse(PeerReconnect.listens(address));
     }
 }

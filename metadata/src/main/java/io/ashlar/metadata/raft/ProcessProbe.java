@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>A refusal counts only where the same process once accepted: a firewall may refuse, too.
  * Thread-safe; knocks on threads of the executor.
  */
-final class Doors {
+final class ProcessProbe {
 
     /** What a connection attempt met. */
     enum Met {
@@ -33,21 +33,21 @@ final class Doors {
         NOTHING
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(Doors.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
     private static final int CONNECT_MILLIS = 200;
 
     /** Of one process; closed also while somebody knocks. */
-    private record Door(long nonce, boolean open) {}
+    private record Port(long nonce, boolean open) {}
 
     private final Function<HostPort, Met> knock;
     private final Executor executor;
-    private final Map<ServerId, Door> doors = new HashMap<>();
+    private final Map<ServerId, Port> ports = new HashMap<>();
 
     /**
      * @param knock connects, and says what it met
      * @param executor where that may take its time
      */
-    Doors(Function<HostPort, Met> knock, Executor executor) {
+    ProcessProbe(Function<HostPort, Met> knock, Executor executor) {
         this.knock = knock;
         this.executor = executor;
     }
@@ -55,7 +55,7 @@ final class Doors {
     /** Tries once whether each process can be connected to at all. */
     void learn(List<ServerRow> living) {
         for (ServerRow row : living) {
-            if (door(row).isEmpty()) {
+            if (port(row).isEmpty()) {
                 note(row, false);
                 executor.execute(() -> note(row, met(row) == Met.OPEN));
             }
@@ -65,7 +65,7 @@ final class Doors {
     /** Knocks at those that are suspiciously quiet. */
     void knock(List<ServerRow> quiet, Consumer<ServerRow> ended) {
         for (ServerRow row : quiet) {
-            if (door(row).filter(Door::open).isPresent()) {
+            if (port(row).filter(Port::open).isPresent()) {
                 note(row, false);
                 executor.execute(() -> {
                     if (met(row) == Met.REFUSED) {
@@ -81,12 +81,12 @@ final class Doors {
         return knock.apply(row.peerAddress());
     }
 
-    private synchronized Optional<Door> door(ServerRow row) {
-        return Optional.ofNullable(doors.get(row.id())).filter(d -> d.nonce() == row.nonce());
+    private synchronized Optional<Port> port(ServerRow row) {
+        return Optional.ofNullable(ports.get(row.id())).filter(d -> d.nonce() == row.nonce());
     }
 
     private synchronized void note(ServerRow row, boolean open) {
-        doors.put(row.id(), new Door(row.nonce(), open));
+        ports.put(row.id(), new Port(row.nonce(), open));
     }
 
     /** Opens a connection and closes it; takes 200 ms at most. */

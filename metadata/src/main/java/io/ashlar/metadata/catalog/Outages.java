@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * moment may have missed a return and counts more: moving a mirror too early costs a copy, and
  * nothing else. For one thread.
  */
-final class Absences {
+final class Outages {
 
     private final Map<ServerId, Long> servers = new HashMap<>();
     private final Map<DeviceId, Long> devices = new HashMap<>();
