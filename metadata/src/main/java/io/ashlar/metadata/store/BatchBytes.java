@@ -1,5 +1,10 @@
 package io.ashlar.metadata.store;
 
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.rocksdb.ReadOptions;
@@ -11,9 +16,18 @@ import org.rocksdb.WriteOptions;
 /** The database with changes on top that are not in it yet. */
 final class BatchBytes implements Bytes, AutoCloseable {
 
+    private static final int MOST_RECENT = 4096;
+
     private final Database database;
     private final WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
     private final ReadOptions options = new ReadOptions();
+
+    /** Rows as they were last read or written: events read the same ones again and again. */
+    private final Map<Key, Optional<byte[]>> recent = new HashMap<>();
+
+    private final BitSet changed = new BitSet();
+
+    private record Key(int column, ByteBuffer bytes) {}
 
     BatchBytes(Database database) {
         this.database = database;
@@ -21,6 +35,26 @@ final class BatchBytes implements Bytes, AutoCloseable {
 
     @Override
     public Optional<byte[]> get(int column, byte[] key) {
+        Key wanted = new Key(column, ByteBuffer.wrap(key));
+        if (!recent.containsKey(wanted)) {
+            remember(column, key, read(column, key));
+        }
+        return Objects.requireNonNull(recent.get(wanted));
+    }
+
+    private void remember(int column, byte[] key, Optional<byte[]> row) {
+        if (recent.size() == MOST_RECENT) {
+            recent.clear();
+        }
+        recent.put(new Key(column, ByteBuffer.wrap(key)), row);
+    }
+
+    /** Whether a row of a column family was put or removed. */
+    boolean changes(int column) {
+        return changed.get(column);
+    }
+
+    private Optional<byte[]> read(int column, byte[] key) {
         try {
             return Optional.ofNullable(
                     batch.getFromBatchAndDB(database.db(), database.column(column), options, key));
@@ -33,11 +67,13 @@ final class BatchBytes implements Bytes, AutoCloseable {
     public void scan(
             int column, byte[] from, Optional<byte[]> until, BiPredicate<byte[], byte[]> visitor) {
         // The merged iterator owns the one beneath it.
-        try (RocksIterator rows =
-                batch.newIteratorWithBase(
-                        database.column(column),
-                        database.db().newIterator(database.column(column), options))) {
-            SnapshotBytes.visit(rows, from, until, visitor);
+        try (Scan scan = new Scan(options, from, until);
+                RocksIterator rows =
+                        batch.newIteratorWithBase(
+                                database.column(column),
+                                database.db()
+                                        .newIterator(database.column(column), scan.options()))) {
+            scan.visit(rows, visitor);
         }
     }
 
@@ -45,6 +81,8 @@ final class BatchBytes implements Bytes, AutoCloseable {
     public void put(int column, byte[] key, byte[] row) {
         try {
             batch.put(database.column(column), key, row);
+            changed.set(column);
+            remember(column, key, Optional.of(row));
         } catch (RocksDBException e) {
             throw Database.failure("cannot change the tables", e);
         }
@@ -54,6 +92,8 @@ final class BatchBytes implements Bytes, AutoCloseable {
     public void remove(int column, byte[] key) {
         try {
             batch.delete(database.column(column), key);
+            changed.set(column);
+            remember(column, key, Optional.empty());
         } catch (RocksDBException e) {
             throw Database.failure("cannot change the tables", e);
         }

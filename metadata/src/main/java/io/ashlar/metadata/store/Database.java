@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -37,10 +38,15 @@ final class Database implements AutoCloseable {
 
     private Database(Path directory) throws RocksDBException {
         Cache cache = own(new LRUCache(CACHE_BYTES));
+        // Whatever is made is looked for first, and is in no file.
+        BloomFilter filter = own(new BloomFilter());
         ColumnFamilyOptions column =
                 own(new ColumnFamilyOptions())
                         .setWriteBufferSize(MEMTABLE_BYTES)
-                        .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
+                        .setTableFormatConfig(
+                                new BlockBasedTableConfig()
+                                        .setBlockCache(cache)
+                                        .setFilterPolicy(filter));
         DBOptions options =
                 own(new DBOptions())
                         .setCreateIfMissing(true)

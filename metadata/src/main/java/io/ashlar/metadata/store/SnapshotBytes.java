@@ -1,6 +1,5 @@
 package io.ashlar.metadata.store;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import org.rocksdb.ReadOptions;
@@ -33,27 +32,10 @@ final class SnapshotBytes implements Bytes, AutoCloseable {
     @Override
     public void scan(
             int column, byte[] from, Optional<byte[]> until, BiPredicate<byte[], byte[]> visitor) {
-        try (RocksIterator rows = database.db().newIterator(database.column(column), options)) {
-            visit(rows, from, until, visitor);
-        }
-    }
-
-    static void visit(
-            RocksIterator rows,
-            byte[] from,
-            Optional<byte[]> until,
-            BiPredicate<byte[], byte[]> visitor) {
-        for (rows.seek(from); rows.isValid(); rows.next()) {
-            byte[] key = rows.key();
-            boolean behind = until.filter(end -> Arrays.compareUnsigned(key, end) >= 0).isPresent();
-            if (behind || !visitor.test(key, rows.value())) {
-                return;
-            }
-        }
-        try {
-            rows.status();
-        } catch (RocksDBException e) {
-            throw Database.failure("cannot read the tables", e);
+        try (Scan scan = new Scan(options, from, until);
+                RocksIterator rows =
+                        database.db().newIterator(database.column(column), scan.options())) {
+            scan.visit(rows, visitor);
         }
     }
 

@@ -2,6 +2,10 @@ package io.ashlar.metadata.store;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.nio.ByteBuffer;
@@ -33,6 +37,10 @@ public final class Store implements AutoCloseable {
     private static final byte[] INDEXED_KEY = Keys.text("indexed");
 
     private final Database database;
+
+    // Replaced under this store's lock, together with the write that outdates them.
+    private CachedTable<ServerId, ServerRow> servers = new CachedTable<>();
+    private CachedTable<DeviceId, DeviceRow> devices = new CachedTable<>();
 
     private Store(Database database) {
         this.database = database;
@@ -94,8 +102,18 @@ public final class Store implements AutoCloseable {
 
     /** Reads the tables as they stand at one point of the log. */
     public <T> T read(Function<TablesView, T> reading) {
-        try (SnapshotBytes bytes = new SnapshotBytes(database)) {
-            return reading.apply(new StoredTables(bytes));
+        SnapshotBytes bytes;
+        TablesView view;
+        synchronized (this) {
+            bytes = new SnapshotBytes(database);
+            view =
+                    new StoredTables(
+                            bytes,
+                            servers.over(new StoredTable<>(Column.SERVERS, bytes)),
+                            devices.over(new StoredTable<>(Column.DEVICES, bytes)));
+        }
+        try (bytes) {
+            return reading.apply(view);
         }
     }
 
@@ -113,8 +131,20 @@ public final class Store implements AutoCloseable {
                             .array();
             bytes.put(Database.DEFAULT, APPLIED_KEY, applied);
             bytes.put(Database.DEFAULT, INDEXED_KEY, applied);
-            bytes.write();
+            write(bytes);
             return result;
+        }
+    }
+
+    private void write(BatchBytes bytes) {
+        if (bytes.changes(Column.SERVERS.number()) || bytes.changes(Column.DEVICES.number())) {
+            synchronized (this) {
+                servers = new CachedTable<>();
+                devices = new CachedTable<>();
+                bytes.write();
+            }
+        } else {
+            bytes.write();
         }
     }
 

@@ -32,7 +32,9 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** All tables over bytes. */
-record StoredTables(Bytes bytes) implements Tables {
+record StoredTables(
+        Bytes bytes, Table<ServerId, ServerRow> servers, Table<DeviceId, DeviceRow> devices)
+        implements Tables {
 
     private static final byte[] CLUSTER = Keys.text("cluster");
     private static final Function<byte[], ClusterRow> CLUSTER_ROW =
@@ -43,6 +45,13 @@ record StoredTables(Bytes bytes) implements Tables {
             Column.parser("news", Rows.NewsRange.parser(), NewsCodec::decode);
 
     private static final byte[] TALLY = Keys.text("tally");
+
+    StoredTables(Bytes bytes) {
+        this(
+                bytes,
+                new StoredTable<>(Column.SERVERS, bytes),
+                new StoredTable<>(Column.DEVICES, bytes));
+    }
 
     @Override
     public Table<VolumeId, VolumeRow> volumes() {
@@ -67,16 +76,6 @@ record StoredTables(Bytes bytes) implements Tables {
     @Override
     public Table<MirrorId, LocationRow> locations() {
         return new StoredTable<>(Column.LOCATIONS, bytes);
-    }
-
-    @Override
-    public Table<ServerId, ServerRow> servers() {
-        return new StoredTable<>(Column.SERVERS, bytes);
-    }
-
-    @Override
-    public Table<DeviceId, DeviceRow> devices() {
-        return new StoredTable<>(Column.DEVICES, bytes);
     }
 
     @Override

@@ -1,0 +1,65 @@
+package io.ashlar.metadata.store;
+
+import io.ashlar.metadata.table.Table;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The decoded rows of a small table that is often read whole and seldom changes. The first reader
+ * fills it; whoever changes the table makes another one. Thread-safe.
+ */
+final class CachedTable<K, V> {
+    private volatile Optional<Map<K, V>> cached = Optional.empty();
+
+    /** For reading only; all tables that are given here must have the same rows. */
+    Table<K, V> over(Table<K, V> stored) {
+        return new View(stored);
+    }
+
+    private final class View implements Table<K, V> {
+        private final Table<K, V> stored;
+
+        View(Table<K, V> stored) {
+            this.stored = stored;
+        }
+
+        @Override
+        public Optional<V> get(K key) {
+            return cached.map(rows -> Optional.ofNullable(rows.get(key)))
+                    .orElseGet(() -> stored.get(key));
+        }
+
+        @Override
+        public void scan(BiConsumer<? super K, ? super V> visitor) {
+            if (cached.isEmpty()) {
+                Map<K, V> rows = new LinkedHashMap<>();
+                stored.scan(rows::put);
+                cached = Optional.of(rows);
+            }
+            cached.orElseThrow().forEach(visitor);
+        }
+
+        @Override
+        public void scan(K first, K last, BiConsumer<? super K, ? super V> visitor) {
+            stored.scan(first, last, visitor);
+        }
+
+        @Override
+        public List<Map.Entry<K, V>> page(K first, K last, int most) {
+            return stored.page(first, last, most);
+        }
+
+        @Override
+        public void put(K key, V row) {
+            throw new UnsupportedOperationException("a view is read only");
+        }
+
+        @Override
+        public void remove(K key) {
+            throw new UnsupportedOperationException("a view is read only");
+        }
+    }
+}
