@@ -152,6 +152,7 @@ public sealed interface Answer {
      * @param warning what is wrong with the server, for its log; empty if nothing is known
      * @param snapshots volumes that the server coordinates and of which snapshots are to be taken
      * @param reconnects volumes whose clients are to connect anew
+     * @param notice empty if the leader cannot say what has changed: the server asks for all
      */
     record Heard(
             boolean registered,
@@ -160,8 +161,29 @@ public sealed interface Answer {
             long copyBytesPerSecond,
             String warning,
             List<VolumeId> snapshots,
-            List<Reconnect> reconnects)
+            List<Reconnect> reconnects,
+            Optional<Notice> notice)
             implements Answer {
+
+        /** Without a notice. */
+        public Heard(
+                boolean registered,
+                Duration sessionTerm,
+                List<Handover> handovers,
+                long copyBytesPerSecond,
+                String warning,
+                List<VolumeId> snapshots,
+                List<Reconnect> reconnects) {
+            this(
+                    registered,
+                    sessionTerm,
+                    handovers,
+                    copyBytesPerSecond,
+                    warning,
+                    snapshots,
+                    reconnects,
+                    Optional.empty());
+        }
 
         /** Nothing is wrong. */
         public Heard(
@@ -197,7 +219,8 @@ public sealed interface Answer {
         }
 
         /** The same with something to do. */
-        public Heard with(List<Handover> toHandOver, List<Reconnect> toReconnect) {
+        public Heard with(
+                List<Handover> toHandOver, List<Reconnect> toReconnect, Optional<Notice> toAsk) {
             return new Heard(
                     registered,
                     sessionTerm,
@@ -205,7 +228,8 @@ public sealed interface Answer {
                     copyBytesPerSecond,
                     warning,
                     snapshots,
-                    toReconnect);
+                    toReconnect,
+                    toAsk.map(notice -> snapshots.isEmpty() ? notice : notice.withWork()));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
@@ -57,6 +59,12 @@ public final class VolumePages {
             VolumeSelection part = wanted.after(after, Math.min(left, PAGE));
             Answer.Volumes page = ask(new Query.ListVolumes(health, part));
             left -= page.volumes().size();
+            if (!page.next().isEmpty() && page.next().compareTo(after) <= 0) {
+                throw new StorageException(
+                        ErrorCode.CORRUPT,
+                        "the list of volumes has no end: after '%s' the metadata group goes on after '%s'"
+                                .formatted(after, page.next()));
+            }
             after = page.next();
             if (!reader.test(page)) {
                 return after;

@@ -52,6 +52,18 @@ public final class Chronicle {
         this.atMillis = atMillis;
     }
 
+    /** Applies the events of one entry in turn, each as if it had an entry of its own. */
+    public static List<Outcome> apply(Tables tables, List<Stamped> entry) {
+        if (entry.size() > 1 && tables.tally().level() < Stamped.BATCHED) {
+            tables.putTally(tables.tally().withLevel(Stamped.BATCHED));
+        }
+        List<Outcome> outcomes = new ArrayList<>();
+        for (Stamped stamped : entry) {
+            outcomes.add(apply(tables, stamped));
+        }
+        return outcomes;
+    }
+
     /** Applies an event as {@link Applier} does; one without a time leaves no news. */
     public static Outcome apply(Tables tables, Stamped stamped) {
         Event event =

@@ -7,12 +7,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Finds volumes whose mirrors could be brought back or moved, or that an operator's override lets
@@ -28,31 +29,35 @@ final class Neglect {
      */
     static List<VolumeRow> of(TablesView tables, Observed observed, ServerId server) {
         Set<VolumeId> cuttable = toCut(tables);
-        List<VolumeRow> unsettled = unsettled(tables, cuttable);
-        if (unsettled.isEmpty()) {
-            return List.of();
-        }
         Reach reach = new Reach(tables, observed.cutOff());
-        return unsettled.stream()
-                .filter(volume -> uncoordinated(tables, volume))
+        return unsettled(tables, cuttable)
                 .filter(volume ->
-                        carer(
-                                        tables,
-                                        observed,
-                                        reach,
-                                        volume,
-                                        cuttable.contains(volume.id())
-                                                || Heritage.toCopy(tables, volume))
-                                .filter(server::equals)
-                                .isPresent())
+                        carer(tables, observed, reach, volume, cuttable)
+                                .equals(Optional.of(server)))
                 .toList();
     }
 
+    /** The servers for which {@link #of} or {@link #replanned} has a volume. */
+    static Set<ServerId> called(TablesView tables, Observed observed) {
+        Set<VolumeId> cuttable = toCut(tables);
+        Reach reach = new Reach(tables, observed.cutOff());
+        Set<ServerId> called = new HashSet<>();
+        unsettled(tables, cuttable)
+                .forEach(volume -> {
+                    carer(tables, observed, reach, volume, cuttable).ifPresent(called::add);
+                    volume.lease()
+                            .holder()
+                            .filter(_ -> isReplanned(tables, volume, cuttable))
+                            .ifPresent(holder -> called.add(holder.server()));
+                });
+        return called;
+    }
+
     /** All volumes that anybody may have to look after. */
-    private static List<VolumeRow> unsettled(TablesView tables, Set<VolumeId> cuttable) {
+    private static Stream<VolumeRow> unsettled(TablesView tables, Set<VolumeId> cuttable) {
         Set<VolumeId> unsettled = new TreeSet<>(cuttable);
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
-        return unsettled.stream().map(id -> tables.volumes().get(id).orElseThrow()).toList();
+        return unsettled.stream().map(id -> tables.volumes().get(id).orElseThrow());
     }
 
     private static boolean uncoordinated(TablesView tables, VolumeRow volume) {
@@ -61,7 +66,15 @@ final class Neglect {
 
     /** Who should look after the first extent that there is something to do for. */
     private static Optional<ServerId> carer(
-            TablesView tables, Observed observed, Reach reach, VolumeRow volume, boolean asked) {
+            TablesView tables,
+            Observed observed,
+            Reach reach,
+            VolumeRow volume,
+            Set<VolumeId> cuttable) {
+        if (!uncoordinated(tables, volume)) {
+            return Optional.empty();
+        }
+        boolean asked = cuttable.contains(volume.id()) || Heritage.toCopy(tables, volume);
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
             // A takeover for a mirror that cannot be copied to would not be the last.
@@ -73,13 +86,16 @@ final class Neglect {
                                     .filter(mirror -> !extent.inSync().contains(mirror))
                                     .filter(mirror -> wanted(extent, volume, mirror))
                                     .anyMatch(reach::has);
+            if (!work) {
+                continue;
+            }
             Optional<ServerId> member =
                     extent.inSync().stream()
                             .map(mirror -> at(tables, mirror))
                             .filter(reach::has)
                             .filter(at -> KeyHolders.serves(observed.reports(), volume, at))
                             .min(Comparator.naturalOrder());
-            if (work && member.isPresent()) {
+            if (member.isPresent()) {
                 return member;
             }
         }
@@ -119,19 +135,18 @@ final class Neglect {
      */
     static List<VolumeRow> replanned(TablesView tables, ServerId server) {
         Set<VolumeId> cuttable = toCut(tables);
-        List<VolumeRow> replanned = new ArrayList<>();
-        for (VolumeRow volume : unsettled(tables, cuttable)) {
-            if (holds(server, volume)
-                    && (volume.deleted()
-                            || Heritage.toCopy(tables, volume)
-                            || cuttable.contains(volume.id())
-                            || volume.outgrown()
-                            || volume.extents().stream()
-                                    .anyMatch(id -> moves(tables, volume, id)))) {
-                replanned.add(volume);
-            }
-        }
-        return replanned;
+        return unsettled(tables, cuttable)
+                .filter(volume -> holds(server, volume) && isReplanned(tables, volume, cuttable))
+                .toList();
+    }
+
+    private static boolean isReplanned(
+            TablesView tables, VolumeRow volume, Set<VolumeId> cuttable) {
+        return volume.deleted()
+                || Heritage.toCopy(tables, volume)
+                || cuttable.contains(volume.id())
+                || volume.outgrown()
+                || volume.extents().stream().anyMatch(id -> moves(tables, volume, id));
     }
 
     private static boolean moves(TablesView tables, VolumeRow volume, ExtentId id) {

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,8 +98,14 @@ final class Problems {
     /** Of servers that do not reach each other, or that cannot be drained. */
     List<Problem> ofServers() {
         List<Problem> problems = new ArrayList<>();
+        Set<ServerId> named = new HashSet<>(observed.cutOff());
+        for (ServerReport report : observed.reports().values()) {
+            report.unreached().forEach(u -> named.add(u.server()));
+        }
         for (ServerRow server : tables.servers().rows()) {
-            unreached(server).ifPresent(problems::add);
+            if (named.contains(server.id())) {
+                unreached(server).ifPresent(problems::add);
+            }
             if (server.draining()) {
                 stuck(server).ifPresent(problems::add);
             }

@@ -8,10 +8,12 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -54,6 +56,9 @@ public final class Reachability {
 
     /** Without what concerns servers that are gone, or another process of them. */
     private static ServerReport current(TablesView tables, ServerReport report) {
+        if (report.unreached().isEmpty()) {
+            return report;
+        }
         return new ServerReport(
                 report.version(),
                 report.unreached().stream()
@@ -73,18 +78,23 @@ public final class Reachability {
 
     /** The living servers that are cut off from too many of the others. */
     public static Set<ServerId> cutOff(TablesView tables, Map<ServerId, ServerReport> reports) {
-        Set<ServerId> together = new TreeSet<>();
+        Map<ServerId, Set<ServerId>> apart = apart(reports);
+        if (apart.isEmpty()) {
+            return Set.of();
+        }
+        Set<ServerId> together = new HashSet<>();
         tables.servers().rows().stream()
                 .filter(row -> row.state() == ServerState.ALIVE)
                 .forEach(row -> together.add(row.id()));
         Set<ServerId> cutOff = new TreeSet<>();
+        ToLongFunction<ServerId> strangers =
+                s -> apart.getOrDefault(s, Set.of()).stream().filter(together::contains).count();
         while (true) {
             Optional<ServerId> worst =
                     together.stream()
-                            .filter(s -> 2 * apart(s, together, reports) > together.size() - 1)
+                            .filter(s -> 2 * strangers.applyAsLong(s) > together.size() - 1)
                             .max(
-                                    Comparator.<ServerId>comparingLong(
-                                                    s -> apart(s, together, reports))
+                                    Comparator.comparingLong(strangers)
                                             .thenComparingLong(s -> missedBy(s, together, reports))
                                             .thenComparing(Comparator.naturalOrder()));
             if (worst.isEmpty()) {
@@ -102,12 +112,16 @@ public final class Reachability {
                 .collect(Collectors.toSet());
     }
 
-    /** From how many others a server is apart, in either direction. */
-    private static long apart(
-            ServerId server, Set<ServerId> others, Map<ServerId, ServerReport> reports) {
-        return others.stream()
-                .filter(other -> misses(reports, other, server) || misses(reports, server, other))
-                .count();
+    /** From which others each server is apart, in either direction. */
+    private static Map<ServerId, Set<ServerId>> apart(Map<ServerId, ServerReport> reports) {
+        Map<ServerId, Set<ServerId>> apart = new HashMap<>();
+        reports.forEach((from, report) -> {
+            for (ServerReport.Unreached to : report.unreached()) {
+                apart.computeIfAbsent(from, _ -> new HashSet<>()).add(to.server());
+                apart.computeIfAbsent(to.server(), _ -> new HashSet<>()).add(from);
+            }
+        });
+        return apart;
     }
 
     private static long missedBy(

@@ -95,8 +95,11 @@ public final class Reader {
     /** Everybody who is alive may have to copy: who coordinates what changes all the time. */
     private static long copyShare(TablesView tables) {
         long budget = tables.cluster().settings().copyBytesPerSecond();
+        if (budget == 0) {
+            return 0;
+        }
         long alive = Math.max(1, alive(tables.servers().rows()));
-        return budget == 0 ? 0 : Math.max(ClusterSettings.LEAST_COPY_RATE / 16, budget / alive);
+        return Math.max(ClusterSettings.LEAST_COPY_RATE / 16, budget / alive);
     }
 
     private static long alive(List<ServerRow> servers) {
@@ -112,9 +115,12 @@ public final class Reader {
                         .map(device -> tables.usage().get(device.id()).orElse(Usage.NONE))
                         .toList(),
                 details ? group.observed().reports() : Map.of(),
-                details
-                        ? new Problems(tables, group.observed()).ofServersAndSchedules()
-                        : List.of());
+                details ? problems(tables, group.observed()) : List.of());
+    }
+
+    /** What an operator should know of servers and schedules. */
+    public static List<Problem> problems(TablesView tables, Observed observed) {
+        return new Problems(tables, observed).ofServersAndSchedules();
     }
 
     private static Answer news(TablesView tables, Query.ReadNews q) {

@@ -154,9 +154,8 @@ public final class Repairs {
         Set<DeviceId> leaving = new HashSet<>();
         for (DeviceRow device : tables.devices().rows()) {
             boolean lost = outages.failed(device.id(), grace, now);
-            boolean holdsAny =
-                    tables.usage().get(device.id()).filter(u -> u.mirrors() > 0).isPresent();
-            if (holdsAny && (lost || servers.contains(device.server()))) {
+            if ((lost || servers.contains(device.server()))
+                    && tables.usage().get(device.id()).filter(u -> u.mirrors() > 0).isPresent()) {
                 leaving.add(device.id());
             }
         }

@@ -7,6 +7,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -15,6 +16,7 @@ import io.ashlar.metadata.proto.Requests;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 
 /** Answers inside replies. */
 final class AnswerCodec {
@@ -44,17 +46,7 @@ final class AnswerCodec {
                             .addAllHealth(a.health().stream().map(ReportCodec::encode).toList())
                             .setNext(a.next());
             case Answer.Servers a -> p.setServers(encode(a));
-            case Answer.Heard a ->
-                    p.getHeardBuilder()
-                            .setRegistered(a.registered())
-                            .setSessionTermNanos(a.sessionTerm().toNanos())
-                            .addAllHandovers(
-                                    a.handovers().stream().map(AnswerCodec::encode).toList())
-                            .setCopyBytesPerSecond(a.copyBytesPerSecond())
-                            .setWarning(a.warning())
-                            .addAllSnapshots(a.snapshots().stream().map(VolumeId::value).toList())
-                            .addAllReconnects(
-                                    a.reconnects().stream().map(AnswerCodec::encode).toList());
+            case Answer.Heard a -> p.setHeard(encodeHeard(a));
             case Answer.Handover a -> p.setHandover(encode(a));
             case Answer.Reconnect a -> p.setReconnect(encode(a));
             case Answer.MirrorsOn a -> p.setMirrorsOn(SnapshotCodec.encode(a));
@@ -93,19 +85,7 @@ final class AnswerCodec {
                                     .toList(),
                             p.getVolumes().getNext());
             case SERVERS -> decode(p.getServers());
-            case HEARD ->
-                    new Answer.Heard(
-                            p.getHeard().getRegistered(),
-                            Duration.ofNanos(p.getHeard().getSessionTermNanos()),
-                            p.getHeard().getHandoversList().stream()
-                                    .map(AnswerCodec::decode)
-                                    .toList(),
-                            p.getHeard().getCopyBytesPerSecond(),
-                            p.getHeard().getWarning(),
-                            p.getHeard().getSnapshotsList().stream().map(VolumeId::new).toList(),
-                            p.getHeard().getReconnectsList().stream()
-                                    .map(AnswerCodec::decode)
-                                    .toList());
+            case HEARD -> decodeHeard(p.getHeard());
             case HANDOVER -> decode(p.getHandover());
             case RECONNECT -> decode(p.getReconnect());
             case MIRRORS_ON -> SnapshotCodec.decode(p.getMirrorsOn());
@@ -280,5 +260,40 @@ final class AnswerCodec {
                 RowCodec.decode(p.getSettings()),
                 p.getVolumesDegraded(),
                 p.getProblemsList().stream().map(ReportCodec::decode).toList());
+    }
+
+    private static Requests.Heard encodeHeard(Answer.Heard a) {
+        Requests.Heard.Builder p =
+                Requests.Heard.newBuilder()
+                        .setRegistered(a.registered())
+                        .setSessionTermNanos(a.sessionTerm().toNanos())
+                        .addAllHandovers(a.handovers().stream().map(AnswerCodec::encode).toList())
+                        .setCopyBytesPerSecond(a.copyBytesPerSecond())
+                        .setWarning(a.warning())
+                        .addAllSnapshots(a.snapshots().stream().map(VolumeId::value).toList())
+                        .addAllReconnects(
+                                a.reconnects().stream().map(AnswerCodec::encode).toList());
+        a.notice()
+                .ifPresent(n ->
+                        p.getNoticeBuilder()
+                                .setWork(n.work())
+                                .setServers(n.servers())
+                                .setEnded(n.ended()));
+        return p.build();
+    }
+
+    private static Answer decodeHeard(Requests.Heard p) {
+        Requests.Notice n = p.getNotice();
+        return new Answer.Heard(
+                p.getRegistered(),
+                Duration.ofNanos(p.getSessionTermNanos()),
+                p.getHandoversList().stream().map(AnswerCodec::decode).toList(),
+                p.getCopyBytesPerSecond(),
+                p.getWarning(),
+                p.getSnapshotsList().stream().map(VolumeId::new).toList(),
+                p.getReconnectsList().stream().map(AnswerCodec::decode).toList(),
+                p.hasNotice()
+                        ? Optional.of(new Notice(n.getWork(), n.getServers(), n.getEnded()))
+                        : Optional.empty());
     }
 }

@@ -34,24 +34,22 @@ public final class EventCodec {
 
     /** To the bytes of a log entry, with what the log has besides. */
     public static byte[] toBytes(Stamped stamped) {
+        return encodeStamped(stamped).toByteArray();
+    }
+
+    static Events.Event encodeStamped(Stamped stamped) {
         Events.Event event = encode(stamped.event());
         Events.Event.Builder p =
                 stamped.renumbered()
                         ? Events.Event.newBuilder().setRenumbered(event)
                         : event.toBuilder();
-        return p.setAtMillis(stamped.atMillis()).build().toByteArray();
+        return p.setAtMillis(stamped.atMillis()).build();
     }
 
-    /** As {@link #fromBytes}, with what the log has besides. */
-    public static Stamped stampedFromBytes(ByteBuffer bytes) {
-        return Parsing.parse(
-                "event",
-                Events.Event.parser(),
-                bytes,
-                p ->
-                        p.hasRenumbered()
-                                ? new Stamped(decode(p.getRenumbered()), p.getAtMillis(), true)
-                                : new Stamped(decode(p), p.getAtMillis()));
+    static Stamped decodeStamped(Events.Event p) {
+        return p.hasRenumbered()
+                ? new Stamped(decode(p.getRenumbered()), p.getAtMillis(), true)
+                : new Stamped(decode(p), p.getAtMillis());
     }
 
     private static Events.Event encode(Event event) {

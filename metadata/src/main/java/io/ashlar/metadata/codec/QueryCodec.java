@@ -19,6 +19,10 @@ public final class QueryCodec {
 
     /** To bytes. */
     public static byte[] toBytes(Ask ask) {
+        return encodeAsk(ask).toByteArray();
+    }
+
+    static Requests.Query encodeAsk(Ask ask) {
         Requests.Query.Builder p = Requests.Query.newBuilder();
         switch (ask) {
             case Ask.Of(Query query) -> encode(query, p);
@@ -26,7 +30,7 @@ public final class QueryCodec {
             case Ask.Locate() -> p.getLocateBuilder();
             case Ask.Abilities() -> p.getListAbilitiesBuilder();
         }
-        return p.build().toByteArray();
+        return p.build();
     }
 
     /**
@@ -81,7 +85,7 @@ public final class QueryCodec {
         }
     }
 
-    private static Ask decode(Requests.Query p) {
+    static Ask decode(Requests.Query p) {
         return switch (p.getKindCase()) {
             case LIST_VOLUMES -> new Ask.Of(decode(p.getListVolumes()));
             case SHOW_VOLUME -> new Ask.Of(new Query.ShowVolume(p.getShowVolume()));

@@ -11,6 +11,10 @@ public final class ReplyCodec {
 
     /** To bytes. */
     public static byte[] toBytes(Reply reply) {
+        return encode(reply).toByteArray();
+    }
+
+    static Requests.Reply encode(Reply reply) {
         Requests.Reply.Builder p = Requests.Reply.newBuilder();
         switch (reply) {
             case Reply.Answered(Answer answer) -> p.setAnswer(AnswerCodec.encode(answer));
@@ -18,7 +22,7 @@ public final class ReplyCodec {
             case Reply.Elsewhere() -> p.getElsewhereBuilder();
             case Reply.Unchanged() -> p.getUnchangedBuilder();
         }
-        return p.build().toByteArray();
+        return p.build();
     }
 
     /**
@@ -31,7 +35,7 @@ public final class ReplyCodec {
         return Parsing.parse("reply", Requests.Reply.parser(), bytes, ReplyCodec::decode);
     }
 
-    private static Reply decode(Requests.Reply p) {
+    static Reply decode(Requests.Reply p) {
         return switch (p.getKindCase()) {
             case ANSWER -> new Reply.Answered(AnswerCodec.decode(p.getAnswer()));
             case STALE -> new Reply.Stale();

@@ -31,14 +31,14 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * A fact that follows from one command. One log entry holds one event. Where a precondition no
- * longer holds, the event changes nothing and the command is planned again. Where counters must
- * stand as expected, {@link Stamped#renumbered} may see to it.
+ * A fact that follows from one command. One log entry holds one event, or several that apply in
+ * turn. Where a precondition no longer holds, the event changes nothing and the command is planned
+ * again. Where counters must stand as expected, {@link Stamped#renumbered} may see to it.
  */
 public sealed interface Event {
 
     /** The highest {@link #level()} of the kinds below, and of {@link Stamped}. */
-    int LEVEL = 5;
+    int LEVEL = 6;
 
     /**
      * With which level of the log this kind came. A peer that meets a kind of a later level than

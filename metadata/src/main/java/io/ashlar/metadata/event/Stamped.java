@@ -16,6 +16,9 @@ public record Stamped(Event event, long atMillis, boolean renumbered) {
     /** The level of the log with which events came that are renumbered. */
     public static final int RENUMBERED = 5;
 
+    /** The level of the log with which entries of several events came. */
+    public static final int BATCHED = 6;
+
     /** With which level of the log it came. */
     public int level() {
         return Math.max(renumbered ? RENUMBERED : event.level(), atMillis > 0 ? TIMED : 0);

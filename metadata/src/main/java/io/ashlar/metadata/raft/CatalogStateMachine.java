@@ -12,9 +12,7 @@ import io.ashlar.metadata.catalog.Plan;
 import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.catalog.Reader;
 import io.ashlar.metadata.codec.Ask;
-import io.ashlar.metadata.codec.CommandCodec;
-import io.ashlar.metadata.codec.EventCodec;
-import io.ashlar.metadata.codec.QueryCodec;
+import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.event.Event;
@@ -25,6 +23,8 @@ import io.ashlar.metadata.table.TablesView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -53,6 +53,9 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogStateMachine.class);
 
+    /** With so many in its replies, the rest of a batch of questions is left for the next call. */
+    private static final int ANSWER_BYTES = 128 << 10;
+
     private final Proposals proposals = new Proposals();
 
     private final CheckpointStorage checkpoints;
@@ -62,6 +65,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final ChangeMetrics changes = new ChangeMetrics();
     private final PatientAnswers patient = new PatientAnswers(this::read);
     private final TableCopies copies;
+    private final ReplayBound replay = new ReplayBound();
 
     CatalogStateMachine(Path directory, Leadership leadership, Halt halt, Disk disk) {
         this.checkpoints = new CheckpointStorage(disk);
@@ -88,6 +92,7 @@ final class CatalogStateMachine extends BaseStateMachine {
             throws IOException {
         super.initialize(server, group, storage);
         checkpoints.init(storage);
+        replay.start(server);
         getLifeCycle().startAndTransition(this::load);
     }
 
@@ -109,6 +114,7 @@ final class CatalogStateMachine extends BaseStateMachine {
                     });
         }
         setLastAppliedTermIndex(entry);
+        replay.restart();
     }
 
     @Override
@@ -147,6 +153,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     public long takeSnapshot() throws IOException {
         // Whatever fails here is thrown: a returned index lets Ratis purge the log up to it.
         TermIndex entry = getLastAppliedTermIndex();
+        long began = System.nanoTime();
         Path next = checkpoints.begin(entry);
         try {
             tables.checkpoint(new Applied(entry.getTerm(), entry.getIndex()), next);
@@ -154,6 +161,11 @@ final class CatalogStateMachine extends BaseStateMachine {
             throw new IOException(e);
         }
         checkpoints.complete(entry, next);
+        LOG.info(
+                "snapshot of the tables at entry {} took {} ms",
+                entry.getIndex(),
+                Duration.ofNanos(System.nanoTime() - began).toMillis());
+        replay.restart();
         Thread.ofPlatform().name("verifier").daemon().start(this::verify);
         return entry.getIndex();
     }
@@ -174,46 +186,37 @@ final class CatalogStateMachine extends BaseStateMachine {
     public TransactionContext startTransaction(RaftClientRequest request) {
         TransactionContext.Builder transaction =
                 TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
-        return switch (plan(request)) {
-            case Plan.Proposed(Event event) -> {
-                Proposals.Proposal proposal = proposals.begin(event, System.nanoTime());
-                Stamped stamped = stamped(event, proposal.late());
-                yield transaction
-                        .setLogData(UnsafeByteOperations.unsafeWrap(EventCodec.toBytes(stamped)))
-                        .setStateMachineContext(proposal)
-                        .build();
-            }
-            // Nothing for the log. The answer may come from tables of a leader that is none any
-            // more, so the client asks for it again as a linearizable read.
-            case Plan.Answered _ -> transaction.build().setException(new Unchanged());
-        };
+        return plan(request)
+                .filter(entry -> !entry.events().isEmpty())
+                .map(entry ->
+                        transaction
+                                .setLogData(
+                                        UnsafeByteOperations.unsafeWrap(
+                                                BatchCodec.ofEvents(entry.events())))
+                                .setStateMachineContext(entry)
+                                .build())
+                // Nothing for the log. The answer may come from tables of a leader that is none
+                // any more, so the client asks for it again as a linearizable read.
+                .orElseGet(() -> transaction.build().setException(new Unchanged()));
     }
 
-    /**
-     * The log has the time, for applying it must not read a clock. What makes something while
-     * others that do are under way was planned with the same ids: it gets those that are next then.
-     */
-    private Stamped stamped(Event event, boolean late) {
-        int written = tables.read(view -> view.tally().level());
-        GroupState group = leadership.group(0);
-        boolean timed = written >= Stamped.TIMED || group.knows(Stamped.TIMED);
-        return Stamped.proposed(
-                event,
-                timed ? System.currentTimeMillis() : 0,
-                late,
-                written >= Stamped.RENUMBERED || group.knows(Stamped.RENUMBERED));
-    }
-
-    private Plan plan(RaftClientRequest request) {
+    private Optional<PlannedEntry> plan(RaftClientRequest request) {
         try {
-            Command command =
-                    CommandCodec.fromBytes(
-                            request.getMessage().getContent().asReadOnlyByteBuffer());
+            List<Command> commands =
+                    BatchCodec.commands(request.getMessage().getContent().asReadOnlyByteBuffer());
             GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
-            return tables.read(
-                    view -> Planner.plan(view, group.making(proposals.underWay()), command));
+            return Optional.of(
+                    tables.read(view ->
+                            PlannedEntry.of(
+                                    view,
+                                    group,
+                                    proposals,
+                                    commands,
+                                    System.currentTimeMillis(),
+                                    System.nanoTime())));
         } catch (StorageException e) {
-            return new Plan.Answered(new Answer.Rejected(e.code(), message(e)));
+            LOG.debug("not planned; the client hears why when it asks", e);
+            return Optional.empty();
         }
     }
 
@@ -226,24 +229,14 @@ final class CatalogStateMachine extends BaseStateMachine {
         LogEntryProto entry = transaction.getLogEntry();
         Applied applied = new Applied(entry.getTerm(), entry.getIndex());
         try {
-            Stamped event =
-                    EventCodec.stampedFromBytes(
+            List<Stamped> events =
+                    BatchCodec.events(
                             entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-            Outcome outcome = tables.apply(applied, t -> Chronicle.apply(t, event));
+            List<Outcome> outcomes = tables.apply(applied, t -> Chronicle.apply(t, events));
             updateLastAppliedTermIndex(applied.term(), applied.index());
             patient.look();
-            boolean own = false;
-            if (transaction.getStateMachineContext() instanceof Proposals.Proposal proposal) {
-                own = true;
-                changes.took(event.event(), System.nanoTime() - proposal.since());
-                proposals.ended(proposal);
-            }
-            Reply reply =
-                    switch (outcome) {
-                        case Outcome.Applied(Answer answer) -> new Reply.Answered(answer);
-                        case Outcome.Stale _ -> new Reply.Stale();
-                    };
-            return CompletableFuture.completedFuture(CommandReply.of(reply, own));
+            replay.applied(events.size());
+            return CompletableFuture.completedFuture(replyTo(transaction, outcomes));
         } catch (RuntimeException e) {
             // Ratis would log it and go on without this entry.
             halt.now("log entry " + applied + " cannot be applied", e);
@@ -251,11 +244,41 @@ final class CatalogStateMachine extends BaseStateMachine {
         }
     }
 
+    private Message replyTo(TransactionContext transaction, List<Outcome> outcomes) {
+        List<Reply> replies = outcomes.stream().map(CatalogStateMachine::replyOf).toList();
+        if (!(transaction.getStateMachineContext() instanceof PlannedEntry own)) {
+            return CommandReply.of(
+                    replies.size() == 1 ? replies.getFirst() : new Reply.Stale(), false);
+        }
+        own.plans().stream().flatMap(Optional::stream).forEach(this::ended);
+        return own.asked() == 1
+                ? CommandReply.of(replies.getFirst(), true)
+                : CommandReply.of(own.replies(replies));
+    }
+
+    private void ended(Proposals.Proposal proposal) {
+        changes.took(proposal.event(), System.nanoTime() - proposal.since());
+        proposals.ended(proposal);
+    }
+
+    private static Reply replyOf(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied(Answer answer) -> new Reply.Answered(answer);
+            case Outcome.Stale _ -> new Reply.Stale();
+        };
+    }
+
     @Override
     public CompletableFuture<Message> query(Message request) {
         Reply reply;
         try {
-            Ask ask = QueryCodec.fromBytes(request.getContent().asReadOnlyByteBuffer());
+            List<Ask> asks = BatchCodec.asks(request.getContent().asReadOnlyByteBuffer());
+            if (asks.size() > 1 && leadership.leads()) {
+                byte[] replies = BatchCodec.ofAnswers(asks, this::replyOrFailure, ANSWER_BYTES);
+                return CompletableFuture.completedFuture(
+                        Message.valueOf(UnsafeByteOperations.unsafeWrap(replies)));
+            }
+            Ask ask = asks.getFirst();
             if (ask instanceof Ask.Of(Query.AwaitSnapshots query) && leadership.leads()) {
                 return patient.to(query).thenApply(answer -> message(new Reply.Answered(answer)));
             }
@@ -270,6 +293,14 @@ final class CatalogStateMachine extends BaseStateMachine {
             reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
         }
         return CompletableFuture.completedFuture(message(reply));
+    }
+
+    private Reply replyOrFailure(Ask ask) {
+        try {
+            return reply(ask);
+        } catch (StorageException e) {
+            return new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
+        }
     }
 
     private Reply reply(Ask ask) {
@@ -307,7 +338,10 @@ final class CatalogStateMachine extends BaseStateMachine {
             leadership.wanted(reconnect);
         }
         return query instanceof Query.Heartbeat h && answer instanceof Answer.Heard heard
-                ? heard.with(leadership.handovers(view, h.server()), leadership.reconnects())
+                ? heard.with(
+                        leadership.handovers(view, h.server()),
+                        leadership.reconnects(),
+                        leadership.notice(h.server()))
                 : answer;
     }
 

@@ -1,7 +1,9 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
@@ -37,6 +39,11 @@ final class CommandReply implements Message {
             return Message.valueOf(bytes);
         }
         return awaited ? new CommandReply(bytes) : Message.valueOf(PLAN_AGAIN);
+    }
+
+    /** The replies to a batch, whose callers wait here. */
+    static Message of(List<Reply> replies) {
+        return new CommandReply(UnsafeByteOperations.unsafeWrap(BatchCodec.ofReplies(replies)));
     }
 
     private static ByteString bytes(Reply reply) {

@@ -5,6 +5,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.Sessions;
 import io.ashlar.metadata.codec.CommandCodec;
+import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.store.LiveTables;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -39,6 +42,7 @@ import java.util.stream.Collectors;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
@@ -80,7 +84,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Reachability reachability = new Reachability();
     private final ServerNews serverNews = new ServerNews();
     private final PeerLevels levels;
-    private final ProcessProbe probe = new ProcessProbe(ProcessProbe::connect, Thread::startVirtualThread);
+    private final AgendaWatch agenda;
+    private volatile Roster roster = Roster.NONE;
+    private final ProcessProbe probe =
+            new ProcessProbe(ProcessProbe::connect, Thread::startVirtualThread);
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final ScheduledExecutorService ticker;
@@ -102,11 +109,20 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.sessions = new Sessions(config.sessionTerm());
         this.backlog = new Backlog(config.sessionTerm().toNanos() / 4);
         this.successor = new Successor(config.id());
-        this.levels = new PeerLevels(new Inquiry(config.tls())::level, Thread::startVirtualThread);
+        this.agenda = new AgendaWatch(config.id());
+        Inquiry inquiry = new Inquiry(config.tls());
+        this.levels =
+                new PeerLevels(
+                        peer ->
+                                peer.equals(config.self().address())
+                                        ? OptionalInt.of(Event.LEVEL)
+                                        : inquiry.level(peer),
+                        Thread::startVirtualThread);
         this.ticker =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
-        this.peerReconnect = new PeerReconnect(this::others, this::led, PeerReconnect::listens, this::reconnect);
+        this.peerReconnect =
+                new PeerReconnect(this::others, this::led, PeerReconnect::listens, this::reconnect);
     }
 
     /** Begins to look; the server is running. */
@@ -145,15 +161,20 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     /** The group by the log; it may have changed since this peer was configured. */
-    private List<HostPort> members() {
-        return member().stream()
-                .flatMap(division -> division.getRaftConf().getAllPeers().stream())
-                .map(Group::address)
-                .toList();
+    private Roster roster() {
+        List<RaftPeer> peers =
+                member().map(division -> List.copyOf(division.getRaftConf().getAllPeers()))
+                        .orElse(List.of());
+        Roster known = roster;
+        if (!known.peers().equals(peers)) {
+            known = Roster.of(peers, new PeerNames(config.peers()));
+            roster = known;
+        }
+        return known;
     }
 
     private List<HostPort> others() {
-        return members().stream()
+        return roster().named().keySet().stream()
                 .filter(address -> !address.equals(config.self().address()))
                 .toList();
     }
@@ -219,24 +240,19 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     @Override
-    public GroupState group(long appliedIndex) {
-        PeerNames names = new PeerNames(config.peers());
-        return new GroupState(
-                names.of(members()),
-                leader(names).orElse(""),
-                appliedIndex,
-                config.sessionTerm(),
-                observed);
+    public Optional<Notice> notice(ServerId server) {
+        return agenda.notice(server);
     }
 
-    private Optional<String> leader(PeerNames names) {
-        return division()
-                .flatMap(d -> Optional.ofNullable(d.getLeaderId()))
-                .flatMap(id ->
-                        members().stream()
-                                .filter(address -> Group.peerId(address).equals(id))
-                                .findFirst())
-                .map(names::id);
+    @Override
+    public GroupState group(long appliedIndex) {
+        Roster now = roster();
+        return new GroupState(
+                now.names(), leader(now).orElse(""), appliedIndex, config.sessionTerm(), observed);
+    }
+
+    private Optional<String> leader(Roster now) {
+        return division().map(DivisionInfo::getLeaderId).map(now.ids()::get);
     }
 
     private void tick() {
@@ -285,6 +301,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             schedules.restart();
             reachability.restart();
             levels.restart();
+            agenda.restart();
             successor.restart(System.nanoTime());
         }
         Division division = member().orElseThrow();
@@ -293,7 +310,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         if (hearsNobody(division, now)) {
             sessions.restart();
         }
-        return tables.orElseThrow().read(view -> due(view, planning));
+        List<Command> due = tables.orElseThrow().read(view -> due(view, planning));
+        agenda.look(tables.orElseThrow(), division.getInfo().getLastAppliedIndex(), observed);
+        return due;
     }
 
     /** Heartbeats are reads, and wait for what is committed: while a snapshot is made, say. */
@@ -308,6 +327,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         PeerNames names = new PeerNames(config.peers());
         SortedMap<String, Boolean> others = new TreeMap<>();
         division()
+                .filter(DivisionInfo::isLeader)
                 .map(division -> division.getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
                 .stream()
                 .flatMap(List::stream)
@@ -315,7 +335,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         others.put(
                                 names.id(HostPort.parse(other.getId().getAddress())),
                                 other.getLastRpcElapsedTimeMs() < Bulletin.MOMENT.toMillis()));
-        for (Bulletin.News news : bulletin.look(leader(names), others, System.nanoTime())) {
+        for (Bulletin.News news : bulletin.look(leader(roster()), others, System.nanoTime())) {
             if (news.isTrouble()) {
                 explain(news.text());
             } else {
@@ -353,10 +373,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         if (planning) {
             due.addAll(repairs.due(view, observed.cutOff(), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
-            Query details = new Query.ListServers(true);
-            if (Reader.answer(view, group(0), details) instanceof Answer.Servers servers) {
-                serverNews.post(servers.problems());
-            }
+            serverNews.post(Reader.problems(view, observed));
         }
         probe.learn(view.servers().rows());
         probe.knock(sessions.quiet(view, now), row -> ended(row, now));
@@ -364,11 +381,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private Observed observe(TablesView view, long now) {
-        List<HostPort> members = members();
-        levels.look(members, now);
-        PeerNames names = new PeerNames(config.peers());
+        Map<HostPort, String> members = roster().named();
+        if (view.tally().level() < Event.LEVEL) { // else the log says that all know it
+            levels.look(List.copyOf(members.keySet()), now);
+        }
         Map<String, Integer> known = new HashMap<>();
-        members.forEach(m -> known.put(names.of(List.of(m)).getFirst(), levels.of(m)));
+        members.forEach((address, name) -> known.put(name, levels.of(address)));
         Map<ServerId, ServerReport> reports = reachability.reports(view);
         return new Observed(reports, Reachability.cutOff(view, reports), known);
     }
@@ -414,5 +432,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     @Override
     public void close() {
         ticker.shutdownNow();
+        agenda.close();
     }
 }

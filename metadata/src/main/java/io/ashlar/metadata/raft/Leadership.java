@@ -2,10 +2,12 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
+import java.util.Optional;
 
 /** What the state machine asks of, and tells, the part that knows whether this peer leads. */
 interface Leadership {
@@ -33,4 +35,7 @@ interface Leadership {
 
     /** The group as this peer sees it. */
     GroupState group(long appliedIndex);
+
+    /** What a server has to ask for, if that is known. */
+    Optional<Notice> notice(ServerId server);
 }

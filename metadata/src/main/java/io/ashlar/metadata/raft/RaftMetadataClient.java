@@ -9,14 +9,15 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.codec.Ask;
-import io.ashlar.metadata.codec.CommandCodec;
+import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
-import io.ashlar.metadata.codec.ReplyCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -47,6 +48,8 @@ public final class RaftMetadataClient implements MetadataClient {
     private final List<HostPort> peers;
     private final CallLimit limit;
     private final RaftClient client;
+    private final Batches<Command> writes = new Batches<>(this::write);
+    private final Batches<Ask> reads = new Batches<>(this::readAll);
 
     /** A client that talks plainly. */
     public RaftMetadataClient(List<HostPort> peers, Duration limit) {
@@ -91,10 +94,13 @@ public final class RaftMetadataClient implements MetadataClient {
     @Override
     public Answer submit(Command command) {
         limit.begin();
-        Message message = message(CommandCodec.toBytes(command));
+
+        boolean together = Batches.takes(command);
         for (int plans = 0; plans < PLANS; plans++) {
-            Reply reply = write(message);
+            Optional<Reply> batched = together ? writes.send(command) : Optional.empty();
+            Reply reply = batched.orElseGet(() -> write(List.of(command)).getFirst());
             if (reply instanceof Reply.Unchanged) {
+                together = false; // a leader of an earlier version says so of every batch
                 reply = read(new Ask.Decide(command));
             }
             if (reply instanceof Reply.Answered(Answer answer)) {
@@ -123,13 +129,15 @@ public final class RaftMetadataClient implements MetadataClient {
         };
     }
 
-    private Reply write(Message message) {
+    /** The replies to the first commands, at least to one. */
+    private List<Reply> write(List<Command> commands) {
+        Message message = message(BatchCodec.ofCommands(commands));
         while (true) {
             try {
-                return reply(client.io().send(message));
+                return BatchCodec.replies(content(client.io().send(message)), commands.size());
             } catch (StateMachineException e) {
                 if (e.getCause() instanceof Unchanged) {
-                    return new Reply.Unchanged();
+                    return Collections.nCopies(commands.size(), new Reply.Unchanged());
                 }
                 throw unavailable(e);
             } catch (LeaderSteppingDownException e) {
@@ -144,14 +152,20 @@ public final class RaftMetadataClient implements MetadataClient {
         }
     }
 
-    /** Reads at the leader: a peer that only follows says so, and then it is located first. */
     private Reply read(Ask ask) {
-        Message message = message(QueryCodec.toBytes(ask));
+        Optional<Reply> batched = Batches.takes(ask) ? reads.send(ask) : Optional.empty();
+        return batched.orElseGet(() -> readAll(List.of(ask)).getFirst());
+    }
+
+    /** Reads at the leader: a peer that only follows says so, and then it is located first. */
+    private List<Reply> readAll(List<Ask> asks) {
+        Message message = message(BatchCodec.ofAsks(asks));
         while (true) {
             try {
-                Reply reply = reply(client.io().sendReadOnly(message));
-                if (!(reply instanceof Reply.Elsewhere)) {
-                    return reply;
+                List<Reply> replies =
+                        BatchCodec.answers(content(client.io().sendReadOnly(message)));
+                if (!(replies.getFirst() instanceof Reply.Elsewhere)) {
+                    return replies;
                 }
             } catch (IOException e) {
                 if (limit.over()) {
@@ -166,12 +180,12 @@ public final class RaftMetadataClient implements MetadataClient {
         }
     }
 
-    private Reply reply(RaftClientReply reply) throws IOException {
+    private ByteBuffer content(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException("the metadata group refused", reply.getException());
         }
         limit.answered();
-        return ReplyCodec.fromBytes(reply.getMessage().getContent().asReadOnlyByteBuffer());
+        return reply.getMessage().getContent().asReadOnlyByteBuffer();
     }
 
     private static Message message(byte[] bytes) {

@@ -8,6 +8,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
@@ -15,6 +16,7 @@ import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -285,5 +288,35 @@ class LawsTest {
             }
         }
         assertTrue(late > 50, "too few late events: " + late);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {61, 62})
+    void aNoticeTellsEachServerWhatItWouldLearnByAsking(long seed) {
+        MemoryTables tables = new MemoryTables();
+        Agenda before = Agenda.of(tables, Observed.NOTHING, 0, Optional.empty());
+        Set<Boolean> seen = new HashSet<>();
+        for (Event event : Drawn.run(new MemoryTables(), seed, COMMANDS / 4)) {
+            List<ServerRow> rows = tables.servers().rows();
+            int mirrors = tables.locations().rows().size();
+            Applier.apply(tables, event);
+            Agenda now = Agenda.of(tables, Observed.NOTHING, 0, Optional.of(before));
+            for (ServerRow server : rows) {
+                Notice notice = now.notice(server.id());
+                Notice last = before.notice(server.id());
+                assertEquals(
+                        !Neglect.of(tables, Observed.NOTHING, server.id()).isEmpty()
+                                || !Neglect.replanned(tables, server.id()).isEmpty(),
+                        notice.work());
+                assertEquals(
+                        rows.equals(tables.servers().rows()), notice.servers() == last.servers());
+                assertTrue(
+                        notice.ended() != last.ended()
+                                || tables.locations().rows().size() >= mirrors);
+                seen.add(notice.work());
+            }
+            before = now;
+        }
+        assertEquals(Set.of(true, false), seen);
     }
 }

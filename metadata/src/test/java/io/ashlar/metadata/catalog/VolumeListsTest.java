@@ -4,8 +4,11 @@ import static io.ashlar.metadata.catalog.Cluster.catalog;
 import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -14,6 +17,7 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -111,5 +115,25 @@ class VolumeListsTest {
     @Test
     void findsOneByItsName() {
         assertEquals(List.of("db-3"), names(pages.all(true, VolumeSelection.named("db-3"))));
+    }
+
+    @Test
+    void aListWhoseCursorDoesNotAdvanceIsAnError() {
+        Iterator<String> cursors = List.of("a", "b", "a").iterator();
+        VolumePages pages =
+                new VolumePages(_ -> new Answer.Volumes(List.of(), List.of(), cursors.next()));
+        assertEquals(
+                ErrorCode.CORRUPT,
+                assertThrows(StorageException.class, () -> pages.all(false)).code());
+    }
+
+    @Test
+    void aListGoesOnAfterTheCursorOfADeletedVolume() {
+        Catalog small = catalog(1);
+        List.of("a", "b", "c").forEach(name -> small.submit(createVolume(name, 512, 1)));
+        VolumePages few = new VolumePages(query -> (Answer.Volumes) small.ask(query));
+        String cursor = few.all(false, VolumeSelection.ALL.after("", 2)).next();
+        assertEquals(new Answer.Done(), small.submit(new Command.DeleteVolume(cursor, true)));
+        assertEquals(List.of("c"), names(few.all(false, VolumeSelection.ALL.after(cursor, 2))));
     }
 }

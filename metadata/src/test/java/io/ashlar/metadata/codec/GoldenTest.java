@@ -4,13 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
@@ -35,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -77,7 +82,7 @@ class GoldenTest {
             for (boolean renumbered : new boolean[] {false, true}) {
                 Stamped stamped = new Stamped(event, 1_795_000_000_000L, renumbered);
                 byte[] bytes = EventCodec.toBytes(stamped);
-                assertEquals(stamped, EventCodec.stampedFromBytes(ByteBuffer.wrap(bytes)));
+                assertEquals(List.of(stamped), BatchCodec.events(ByteBuffer.wrap(bytes)));
             }
         }
     }
@@ -152,5 +157,57 @@ class GoldenTest {
                 assertThrows(StorageException.class, () -> EventCodec.fromBytes(part));
             }
         }
+    }
+
+    @Test
+    void batchesHaveTheirBytesAndAReaderOfSingleOnesRefusesThem() {
+        Stamped event = new Stamped(new Event.ServerDraining(new ServerId("a"), false), 0);
+        byte[] entry = BatchCodec.ofEvents(List.of(event, event));
+        assertEquals("aa060562030a0161".repeat(2), HexFormat.of().formatHex(entry));
+        assertThrows(StorageException.class, () -> EventCodec.fromBytes(ByteBuffer.wrap(entry)));
+
+        Command command = new Command.DeleteVolume("a", false);
+        byte[] call = BatchCodec.ofCommands(List.of(command, command));
+        assertEquals("aa060512030a0161".repeat(2), HexFormat.of().formatHex(call));
+        assertEquals(List.of(command, command), BatchCodec.commands(ByteBuffer.wrap(call)));
+        assertThrows(StorageException.class, () -> CommandCodec.fromBytes(ByteBuffer.wrap(call)));
+
+        List<Reply> replies = List.of(new Reply.Stale(), new Reply.Unchanged());
+        byte[] back = BatchCodec.ofReplies(replies);
+        assertEquals("aa06021200aa06022200", HexFormat.of().formatHex(back));
+        assertEquals(replies, BatchCodec.replies(ByteBuffer.wrap(back), 3));
+    }
+
+    @Test
+    void aSingleReplyToABatchIsNobodysAnswer() {
+        byte[] kept = ReplyCodec.toBytes(new Reply.Answered(new Answer.Done()));
+        assertEquals(
+                List.of(new Reply.Stale(), new Reply.Stale()),
+                BatchCodec.replies(ByteBuffer.wrap(kept), 2));
+    }
+
+    @Test
+    void aNoticeHasItsBytes() {
+        Reply reply =
+                new Reply.Answered(
+                        new Answer.Heard(true, Duration.ZERO, List.of(), 0)
+                                .with(List.of(), List.of(), Optional.of(new Notice(true, 2, 3))));
+        byte[] bytes = ReplyCodec.toBytes(reply);
+        assertTrue(HexFormat.of().formatHex(bytes).endsWith("d20206080110021803"));
+        assertEquals(reply, ReplyCodec.fromBytes(ByteBuffer.wrap(bytes)));
+    }
+
+    @Test
+    void ofSeveralQuestionsAnEarlierVersionReadsTheFirstAndThisOneAnswersWhatFits() {
+        List<Ask> asks =
+                Stream.of("a", "b", "c")
+                        .<Ask>map(name -> new Ask.Of(new Query.ShowVolume(name)))
+                        .toList();
+        byte[] call = BatchCodec.ofAsks(asks);
+        assertEquals("120161aa0603120162aa0603120163", HexFormat.of().formatHex(call));
+        assertEquals(asks, BatchCodec.asks(ByteBuffer.wrap(call)));
+        assertEquals(asks.getFirst(), QueryCodec.fromBytes(ByteBuffer.wrap(call)));
+        byte[] replies = BatchCodec.ofAnswers(asks, _ -> new Reply.Stale(), 3);
+        assertEquals(2, BatchCodec.answers(ByteBuffer.wrap(replies)).size());
     }
 }

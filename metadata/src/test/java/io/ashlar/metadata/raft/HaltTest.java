@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
@@ -46,6 +47,11 @@ class HaltTest {
     private final Halt halt = (reason, _) -> halts.add(reason);
 
     private record Follower() implements Leadership {
+        @Override
+        public Optional<Notice> notice(ServerId server) {
+            return Optional.empty();
+        }
+
         @Override
         public boolean leads() {
             return false;

@@ -11,9 +11,11 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.catalog.Chronicle;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.Drawn;
+import io.ashlar.metadata.catalog.Outcome;
 import io.ashlar.metadata.catalog.Plan;
 import io.ashlar.metadata.catalog.Planner;
 import io.ashlar.metadata.catalog.Same;
+import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.Stamped;
@@ -22,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -40,7 +43,7 @@ class StoreTest {
     private static void apply(LiveTables tables, long index, Event event) {
         // Through the bytes, as the log carries it.
         byte[] bytes = EventCodec.toBytes(new Stamped(event, 1 + index));
-        Stamped decoded = EventCodec.stampedFromBytes(ByteBuffer.wrap(bytes));
+        List<Stamped> decoded = BatchCodec.events(ByteBuffer.wrap(bytes));
         tables.apply(new Applied(1, index), t -> Chronicle.apply(t, decoded));
     }
 
@@ -233,5 +236,51 @@ class StoreTest {
         StorageException e =
                 assertThrows(StorageException.class, () -> tables.read(view -> view.cluster()));
         assertEquals(ErrorCode.UNAVAILABLE, e.code());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {4, 5})
+    void holdsTheReplayOfTheEventsHoweverTheyAreBatched(long seed, @TempDir Path directory) {
+        List<Stamped> log =
+                Drawn.run(new MemoryTables(), seed, 2000).stream()
+                        .map(event -> new Stamped(event, 1, true))
+                        .toList();
+        MemoryTables memory = new MemoryTables();
+        memory.putTally(memory.tally().withLevel(Stamped.BATCHED));
+        Random random = new Random(seed);
+        try (LiveTables tables = new LiveTables(directory)) {
+            tables.rebuild(Optional.empty());
+            for (int from = 0; from < log.size(); ) {
+                List<Stamped> batch =
+                        log.subList(from, Math.min(log.size(), from + 2 + random.nextInt(30)));
+                List<Stamped> decoded =
+                        BatchCodec.events(ByteBuffer.wrap(BatchCodec.ofEvents(batch)));
+                List<Outcome> alone = new ArrayList<>();
+                batch.forEach(event -> alone.add(Chronicle.apply(memory, event)));
+                assertEquals(
+                        alone,
+                        tables.apply(new Applied(1, from), t -> Chronicle.apply(t, decoded)));
+                assertHolds(memory, tables);
+                from += batch.size();
+            }
+        }
+    }
+
+    @Test
+    void aSlowReaderLeavesNoOldServersForTheNext(@TempDir Path directory) {
+        try (LiveTables tables = new LiveTables(directory)) {
+            tables.rebuild(Optional.empty());
+            apply(tables, 0, new Event.ClusterFormed(Cluster.ID));
+            assertEquals(
+                    List.of(),
+                    tables.read(view -> {
+                        apply(
+                                tables,
+                                1,
+                                ((Plan.Proposed) Planner.plan(view, register(1, 1))).event());
+                        return view.servers().rows();
+                    }));
+            assertEquals(1, tables.read(view -> view.servers().rows()).size());
+        }
     }
 }

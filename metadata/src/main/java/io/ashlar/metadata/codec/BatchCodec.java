@@ -1,0 +1,122 @@
+package io.ashlar.metadata.codec;
+
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.proto.Events;
+import io.ashlar.metadata.proto.Requests;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Several commands or questions in one call, their events in one entry of the log, and their
+ * replies. A single command or event has the bytes that it has by itself, which every version
+ * reads. Reading fails as it does for a single one.
+ */
+public final class BatchCodec {
+    private BatchCodec() {}
+
+    /** A call with at least one command. */
+    public static byte[] ofCommands(List<Command> commands) {
+        return commands.size() == 1
+                ? CommandCodec.toBytes(commands.getFirst())
+                : Requests.Command.newBuilder()
+                        .addAllBatch(commands.stream().map(CommandCodec::encode).toList())
+                        .build()
+                        .toByteArray();
+    }
+
+    /** Those of a call; at least one. */
+    public static List<Command> commands(ByteBuffer bytes) {
+        return Parsing.parse(
+                "command",
+                Requests.Command.parser(),
+                bytes,
+                p -> each(p, p.getBatchList(), CommandCodec::decode));
+    }
+
+    /** An entry with at least one event. */
+    public static byte[] ofEvents(List<Stamped> events) {
+        return events.size() == 1
+                ? EventCodec.toBytes(events.getFirst())
+                : Events.Event.newBuilder()
+                        .addAllBatch(events.stream().map(EventCodec::encodeStamped).toList())
+                        .build()
+                        .toByteArray();
+    }
+
+    /** Those of an entry; at least one. */
+    public static List<Stamped> events(ByteBuffer bytes) {
+        return Parsing.parse(
+                "event",
+                Events.Event.parser(),
+                bytes,
+                p -> each(p, p.getBatchList(), EventCodec::decodeStamped));
+    }
+
+    /** The replies to the first commands of a call that had several. */
+    public static byte[] ofReplies(List<Reply> replies) {
+        return Requests.Reply.newBuilder()
+                .addAllBatch(replies.stream().map(ReplyCodec::encode).toList())
+                .build()
+                .toByteArray();
+    }
+
+    /**
+     * The replies to the first of so many commands; at least one. A single reply to several
+     * commands is what a peer kept of an earlier attempt. It does not say whose it is, so all are
+     * planned again.
+     */
+    public static List<Reply> replies(ByteBuffer bytes, int commands) {
+        return Parsing.parse(
+                "reply",
+                Requests.Reply.parser(),
+                bytes,
+                p ->
+                        commands > 1 && p.getBatchCount() == 0
+                                ? Collections.<Reply>nCopies(commands, new Reply.Stale())
+                                : each(p, p.getBatchList(), ReplyCodec::decode));
+    }
+
+    /** A call with at least one question. */
+    public static byte[] ofAsks(List<Ask> asks) {
+        return QueryCodec.encodeAsk(asks.getFirst()).toBuilder()
+                .addAllMore(asks.stream().skip(1).map(QueryCodec::encodeAsk).toList())
+                .build()
+                .toByteArray();
+    }
+
+    /** Those of a call; at least one. */
+    public static List<Ask> asks(ByteBuffer bytes) {
+        return Parsing.parse(
+                "query",
+                Requests.Query.parser(),
+                bytes,
+                p ->
+                        Stream.concat(Stream.of(p), p.getMoreList().stream())
+                                .<Ask>map(QueryCodec::decode)
+                                .toList());
+    }
+
+    /** The replies to the first questions of a call; at least one. */
+    public static List<Reply> answers(ByteBuffer bytes) {
+        return replies(bytes, 1);
+    }
+
+    /** Answers questions in turn until the replies have so many bytes. */
+    public static byte[] ofAnswers(List<Ask> asks, Function<Ask, Reply> answer, int enough) {
+        Requests.Reply.Builder all = Requests.Reply.newBuilder();
+        for (int i = 0, bytes = 0; i < asks.size() && bytes < enough; i++) {
+            Requests.Reply one = ReplyCodec.encode(answer.apply(asks.get(i)));
+            all.addBatch(one);
+            bytes += one.getSerializedSize();
+        }
+        return all.build().toByteArray();
+    }
+
+    private static <P, T> List<T> each(P whole, List<P> batch, Function<P, T> decode) {
+        return batch.isEmpty() ? List.of(decode.apply(whole)) : batch.stream().map(decode).toList();
+    }
+}
