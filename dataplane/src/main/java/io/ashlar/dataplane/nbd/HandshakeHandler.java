@@ -10,6 +10,7 @@ import io.ashlar.dataplane.nbd.protocol.HandshakeReader;
 import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.nbd.protocol.TlsMode;
 import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.dataplane.volume.ExportInfo;
 import io.ashlar.dataplane.volume.Reply;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -17,14 +18,18 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -54,6 +59,13 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private Handshake handshake;
     private Optional<AttachedVolume> attached = Optional.empty();
     private Optional<Future<?>> timer = Optional.empty();
+
+    /**
+     * The exports that this client was told of. One that lists asks about each in turn, which would
+     * be a call to the metadata group each. Soft: many clients may hold long lists.
+     */
+    private SoftReference<Map<String, ExportInfo>> listed = new SoftReference<>(Map.of());
+
     private boolean heardAll;
     private boolean over;
 
@@ -86,6 +98,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             ((ByteBuf) message).release();
             return;
         }
+        if (channel instanceof EpollSocketChannel socket && socket.isOpen()) {
+            // qemu sends an option's data only when its header is acknowledged: 40 ms each.
+            socket.config().setTcpQuickAck(true);
+        }
         inflow.add((ByteBuf) message);
         pump();
     }
@@ -116,6 +132,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (over) {
             return;
         }
+        if (input instanceof HandshakeInput.Listed(List<ExportInfo> exports)) {
+            remember(exports);
+        }
         List<HandshakeEffect> effects = handshake.apply(input);
         effects.forEach(this::perform);
         channel.flush();
@@ -132,13 +151,25 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             }
             case HandshakeEffect.FindExport(String name) -> {
                 clientWaits();
-                service.directory().find(name, answer(HandshakeInput.Found::new));
+                find(name, answer(HandshakeInput.Found::new));
             }
             case HandshakeEffect.AttachExport(String name) -> attach(name);
             case HandshakeEffect.StartTls() -> startTls();
             case HandshakeEffect.BeginTransmission(Session session) -> transmit(session);
             case HandshakeEffect.Close(String reason) -> close(reason);
         }
+    }
+
+    private void remember(List<ExportInfo> exports) {
+        Map<String, ExportInfo> byName = HashMap.newHashMap(exports.size());
+        exports.forEach(export -> byName.put(export.name(), export));
+        listed = new SoftReference<>(byName);
+    }
+
+    private void find(String name, Reply<ExportInfo> reply) {
+        Optional.ofNullable(listed.get())
+                .map(exports -> exports.get(name))
+                .ifPresentOrElse(reply::done, () -> service.directory().find(name, reply));
     }
 
     private <T> Reply<T> answer(Function<T, HandshakeInput> input) {

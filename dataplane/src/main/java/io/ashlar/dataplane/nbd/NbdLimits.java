@@ -11,8 +11,8 @@ import java.time.Duration;
  *     waiting one makes room for a new one
  * @param handshakeTime from accepting, or from the answer to a question about exports, to the next
  *     such question or the choice of an export
- * @param options in one handshake; more close the connection. Who lists the exports asks two or
- *     three questions about each
+ * @param options in one handshake; more close the connection. Who lists the exports has four more
+ *     for each
  * @param optionBytes kept of one option; longer ones are refused, at least 8 KiB
  * @param requests under way per connection; more wait in the socket
  * @param connectionBytes of payload under way per connection; more wait in the socket. At least the

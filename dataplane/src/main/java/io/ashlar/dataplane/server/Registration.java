@@ -6,10 +6,12 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -105,8 +107,9 @@ final class Registration {
      * @param handOver told what is to be handed over, again and again until it is
      * @param reconnect told whose clients are to connect anew
      * @param snapshots called as long as snapshots are to be taken of volumes held here
+     * @return what this server has to ask for, if the group says
      */
-    void heartbeat(
+    Optional<Notice> heartbeat(
             ServerReport report,
             Consumer<Answer.Handover> handOver,
             Consumer<List<Answer.Reconnect>> reconnect,
@@ -126,7 +129,9 @@ final class Registration {
                 LOG.warn("the metadata group does not know this process; registering again");
                 register();
             }
+            return heard.notice();
         }
+        return Optional.empty();
     }
 
     /** Says once what the group finds wrong with this server, and once that it is over. */

@@ -31,6 +31,7 @@ import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
@@ -159,9 +160,16 @@ public final class StorageServer implements AutoCloseable {
                                 nbdAddress,
                                 devices.offered()),
                         copies::share);
+        Notices notices = new Notices();
         Upkeep upkeep =
                 new Upkeep(
-                        config.server(), client, shards, placements, addresses, devices.stores());
+                        config.server(),
+                        client,
+                        shards,
+                        placements,
+                        addresses,
+                        devices.stores(),
+                        notices);
         upkeep.readAddresses();
         EventLoop loop = loops.next();
         ReachCheck reach =
@@ -173,25 +181,29 @@ public final class StorageServer implements AutoCloseable {
         Reconnections reconnections = new Reconnections(nbd::reconnect);
         Chores chores = closing(new Chores());
         Runnable followPlans = chores.every(CARE, "plans", upkeep::followPlans);
+        notices.onChange(Notice::work, followPlans);
+        notices.onChange(Notice::work, chores.every(CARE, "care", upkeep::careForNeglected));
+        notices.onChange(
+                Notice::servers, chores.every(READ_ADDRESSES, "addresses", upkeep::readAddresses));
         chores.every(
                 HEARTBEAT,
                 "heartbeat",
                 () ->
-                        registration.heartbeat(
-                                new ServerReport(
-                                        Version.CURRENT,
-                                        reach.unreached(System.nanoTime()),
-                                        shown.space(),
-                                        reconnections.done(),
-                                        shown.use(),
-                                        ServerReport.ABILITIES,
-                                        config.security().keys().ids()),
-                                handover -> handOver(placements, handover),
-                                reconnections::heard,
-                                followPlans));
+                        notices.heard(
+                                registration.heartbeat(
+                                        new ServerReport(
+                                                Version.CURRENT,
+                                                reach.unreached(System.nanoTime()),
+                                                shown.space(),
+                                                reconnections.done(),
+                                                shown.use(),
+                                                ServerReport.ABILITIES,
+                                                config.security().keys().ids()),
+                                        handover -> handOver(placements, handover),
+                                        reconnections::heard,
+                                        followPlans)));
         chores.every(CHECK_REACH, "reach", () -> reach.look(addresses.known(), System.nanoTime()));
-        chores.every(READ_ADDRESSES, "addresses", upkeep::readAddresses);
-        chores.every(CARE, "care", upkeep::careForNeglected);
+
         chores.every(DROP_UNPLACED, "drop", upkeep::dropUnplaced);
         chores.every(REPORT_DEVICES, "devices", upkeep::reportFailedDevices);
         chores.every(READ_METRICS, "metrics", shown::look);

@@ -10,12 +10,14 @@ import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeRow;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,12 @@ final class Upkeep {
     /** How often at least, whether mirrors or snapshots have gone or not. */
     private static final Duration LIST_PLACED = Duration.ofMinutes(1);
 
+    /** So much longer for each mirror listed: the cost of lists does not grow with their length. */
+    private static final Duration PER_MIRROR = Duration.ofMillis(20);
+
+    private final Notices notices;
+    private final Notices.Topic servers;
+    private final Notices.Topic ended;
     private final ServerId self;
     private final MetadataClient client;
     private final List<Shard> shards;
@@ -37,7 +45,7 @@ final class Upkeep {
     private final Set<DeviceId> reported = new HashSet<>();
     private long snapshotsEnded = -1;
     private long mirrorsGone = -1;
-    private long listed;
+    private long nextList = System.nanoTime();
     private int devicesListed;
 
     Upkeep(
@@ -46,7 +54,11 @@ final class Upkeep {
             List<Shard> shards,
             Placements placements,
             AddressBook addresses,
-            List<LogStore> devices) {
+            List<LogStore> devices,
+            Notices notices) {
+        this.notices = notices;
+        this.servers = notices.topic(Notice::servers);
+        this.ended = notices.topic(Notice::ended);
         this.self = self;
         this.client = client;
         this.shards = shards;
@@ -72,14 +84,21 @@ final class Upkeep {
 
     /** Learns where the other servers are. */
     void readAddresses() {
+        servers.ifChanged(this::listServers);
+    }
+
+    private boolean listServers() {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             addresses.update(found.servers());
+            return true;
         }
+        return false;
     }
 
     /** Takes over volumes that nobody coordinates, so that their mirrors come back. */
     void careForNeglected() {
-        if (client.ask(new Query.ListNeglected(self)) instanceof Answer.Volumes found) {
+        if (notices.work()
+                && client.ask(new Query.ListNeglected(self)) instanceof Answer.Volumes found) {
             for (VolumeRow volume : found.volumes()) {
                 if (client.ask(new Query.ReadVolume(volume.id())) instanceof Answer.Volume shown) {
                     Shard shard = placements.of(volume.id());
@@ -95,7 +114,8 @@ final class Upkeep {
         for (Shard shard : shards) {
             unsettled.addAll(shard.loop().submit(shard::unsettled).syncUninterruptibly().getNow());
         }
-        if (client.ask(new Query.ListReplanned(self)) instanceof Answer.Volumes found) {
+        if (notices.work()
+                && client.ask(new Query.ListReplanned(self)) instanceof Answer.Volumes found) {
             found.volumes().forEach(volume -> unsettled.add(volume.id()));
         }
         for (VolumeId id : unsettled) {
@@ -114,23 +134,34 @@ final class Upkeep {
     void dropUnplaced() {
         // One that was taken or copied while it ended is found by the next list.
         int open = devices.size();
-        boolean list = System.nanoTime() - listed > LIST_PLACED.toNanos() || open > devicesListed;
-        Query query =
-                list
-                        ? new Query.ListMirrors(self)
-                        : new Query.ListMirrors(self, snapshotsEnded, mirrorsGone);
+        if (System.nanoTime() - nextList >= 0 || open > devicesListed) {
+            follow(new Query.ListMirrors(self))
+                    .filter(placed -> placed.knownMirrors().any())
+                    .ifPresent(placed -> {
+                        Duration pause =
+                                LIST_PLACED.plus(PER_MIRROR.multipliedBy(placed.mirrors().size()));
+                        nextList = System.nanoTime() + pause.toNanos();
+                        devicesListed = open;
+                    });
+        } else {
+            ended.ifChanged(() ->
+                    follow(new Query.ListMirrors(self, snapshotsEnded, mirrorsGone)).isPresent());
+        }
+    }
+
+    private Optional<Answer.MirrorsOn> follow(Query.ListMirrors query) {
         if (!(client.ask(query) instanceof Answer.MirrorsOn placed)) {
-            return;
+            return Optional.empty();
         }
         snapshotsEnded = placed.snapshotsEnded();
         mirrorsGone = placed.mirrorsGone();
-        if (!placed.knownMirrors().any()) {
-            return;
+        if (placed.knownMirrors().any()) {
+            keepOnly(placed);
         }
-        if (list) {
-            listed = System.nanoTime();
-            devicesListed = open;
-        }
+        return Optional.of(placed);
+    }
+
+    private void keepOnly(Answer.MirrorsOn placed) {
         Set<MirrorId> keep = new HashSet<>(placed.mirrors());
         for (Shard shard : shards) {
             shard.execute(() -> {

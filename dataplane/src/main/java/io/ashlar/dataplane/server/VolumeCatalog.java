@@ -15,11 +15,14 @@ import io.ashlar.dataplane.volume.VolumeDirectory;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +43,7 @@ final class VolumeCatalog implements VolumeDirectory {
 
     private final MetadataClient client;
     private final Placements placements;
+    private final AttachQueue attaching = new AttachQueue(32, Duration.ofSeconds(1));
     private final Map<String, VolumeView> attachedBefore = new ConcurrentHashMap<>();
 
     VolumeCatalog(MetadataClient client, Placements placements) {
@@ -49,20 +53,43 @@ final class VolumeCatalog implements VolumeDirectory {
 
     @Override
     public void list(Reply<List<ExportInfo>> reply) {
-        ask(
-                new Query.ListVolumes(),
-                reply::failed,
-                answer -> {
-                    if (answer instanceof Answer.Volumes found) {
-                        reply.done(
-                                found.volumes().stream()
-                                        .filter(VolumeCatalog::opensByName)
-                                        .map(VolumeCatalog::export)
-                                        .toList());
-                    } else {
-                        refuse(reply, answer);
-                    }
-                });
+        Thread.startVirtualThread(() -> {
+            List<ExportInfo> exports;
+            try {
+                exports = exports();
+            } catch (StorageException e) {
+                reply.failed(e.code(), String.valueOf(e.getMessage()));
+                return;
+            }
+            reply.done(exports);
+        });
+    }
+
+    private List<ExportInfo> exports() {
+        List<ExportInfo> exports = new ArrayList<>();
+        new VolumePages(this::page)
+                .each(
+                        false,
+                        VolumeSelection.ALL,
+                        page -> {
+                            page.volumes().stream()
+                                    .filter(VolumeCatalog::opensByName)
+                                    .map(VolumeCatalog::export)
+                                    .forEach(exports::add);
+                            return true;
+                        });
+        return exports;
+    }
+
+    private Answer.Volumes page(Query.ListVolumes query) {
+        return switch (client.ask(query)) {
+            case Answer.Volumes page -> page;
+            case Answer.Rejected rejected ->
+                    throw new StorageException(rejected.code(), rejected.message());
+            case Answer other ->
+                    throw new StorageException(
+                            ErrorCode.UNAVAILABLE, "the metadata group answered " + other);
+        };
     }
 
     @Override
@@ -196,7 +223,9 @@ final class VolumeCatalog implements VolumeDirectory {
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
         attachedBefore.put(view.volume().name(), withoutList(view));
         Shard shard = placements.of(view.volume().id());
-        shard.execute(() -> shard.attach(view, publication(name), reply));
+        attaching.add(
+                reply,
+                inTurn -> shard.execute(() -> shard.attach(view, publication(name), inTurn)));
     }
 
     /**

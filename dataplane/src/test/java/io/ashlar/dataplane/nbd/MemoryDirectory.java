@@ -32,6 +32,7 @@ final class MemoryDirectory implements VolumeDirectory {
     volatile Executor replies = Runnable::run;
 
     final AtomicInteger lists = new AtomicInteger();
+    final AtomicInteger finds = new AtomicInteger();
 
     MemoryDirectory(EventLoopGroup loops) {
         this.loops = loops;
@@ -62,6 +63,7 @@ final class MemoryDirectory implements VolumeDirectory {
 
     @Override
     public void find(String name, Reply<ExportInfo> reply) {
+        finds.incrementAndGet();
         entry(name, reply).ifPresent(entry -> replies.execute(() -> reply.done(info(entry))));
     }
 

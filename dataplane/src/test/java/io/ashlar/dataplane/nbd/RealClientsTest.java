@@ -74,6 +74,7 @@ class RealClientsTest {
         server.directory.add("another", 4096);
         String list = Tool.NBDINFO.run(scratch, "--list", server.unixUri(""));
         assertTrue(list.contains("export=\"another\"") && list.contains("export=\"vol\""), list);
+        assertEquals(0, server.directory.finds.get(), "the list answers what is asked about each");
     }
 
     @Test

@@ -68,12 +68,14 @@ final class VolumeCatalogTest implements MetadataClient {
 
     @Override
     public Answer ask(Query query) {
-        return new Answer.Volumes(
-                List.of(
-                        volume(1, "free", Publications.NONE),
-                        volume(2, "published", PUBLISHED),
-                        volume(3, "unpublished", PUBLISHED.without("node"))),
-                List.of());
+        return ((Query.ListVolumes) query).selection().after().isEmpty()
+                ? new Answer.Volumes(
+                        List.of(
+                                volume(1, "free", Publications.NONE),
+                                volume(2, "published", PUBLISHED)),
+                        List.of(),
+                        "published")
+                : new Answer.Volumes(List.of(volume(3, "unpublished", PUBLISHED.without("node"))));
     }
 
     @Override

@@ -28,6 +28,9 @@ public final class Handshake {
 
     private static final String NO_DEFAULT = "there is no default export: name a volume";
 
+    /** Beyond the limit, for each export that was listed: clients go on to ask about each. */
+    private static final int OPTIONS_AN_EXPORT = 4;
+
     private final TlsMode tls;
     private final Function<String, Access> access;
     private final int maxOptions;
@@ -36,6 +39,7 @@ public final class Handshake {
     private boolean fixed;
     private boolean zeroes;
     private int options;
+    private int mostListed;
     private Dialect dialect = Dialect.SIMPLE;
     private String contextExport = "";
     private List<String> contexts = List.of();
@@ -106,7 +110,7 @@ public final class Handshake {
         if (waiting()) {
             throw new IllegalStateException("an option before the answer to " + asked);
         }
-        if (++options > maxOptions) {
+        if (++options - OPTIONS_AN_EXPORT * mostListed > maxOptions) {
             return List.of(new Close("more than " + maxOptions + " options"));
         }
         if (tls == TlsMode.REQUIRED && !encrypted && !allowedBeforeTls(code)) {
@@ -242,6 +246,7 @@ public final class Handshake {
 
     private List<HandshakeEffect> listed(List<ExportInfo> exports) {
         answered();
+        mostListed = Math.max(mostListed, exports.size());
         OptionReply reply = new OptionReply(OptionCode.LIST);
         for (ExportInfo export : exports) {
             if (access.apply(export.name()) != Access.NONE) {

@@ -317,6 +317,16 @@ class HandshakeTest {
     }
 
     @Test
+    void allowsMoreOptionsAfterAListButNotWithoutEnd() {
+        Dialogue dialogue = Dialogue.plain();
+        int options = 0;
+        while (options < 100 && dialogue.option(OptionCode.LIST).closed.isEmpty()) {
+            options++;
+        }
+        assertTrue(options >= 16 + 2 * 4 && options < 100, options + " options");
+    }
+
+    @Test
     void closesOnOptionsWithoutEnd() {
         Dialogue dialogue = Dialogue.plain();
         for (int i = 0; i < 16; i++) {

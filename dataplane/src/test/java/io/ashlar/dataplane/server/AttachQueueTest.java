@@ -1,0 +1,58 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.volume.Reply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class AttachQueueTest implements Reply<String> {
+    private final BlockingQueue<Map.Entry<String, Reply<String>>> begun =
+            new LinkedBlockingQueue<>();
+    private final List<String> results = new ArrayList<>();
+
+    private void add(Duration turn, String... clients) {
+        AttachQueue queue = new AttachQueue(1, turn);
+        for (String client : clients) {
+            queue.add(this, reply -> begun.add(Map.entry(client, reply)));
+        }
+    }
+
+    @Test
+    void clientsAttachInTheOrderInWhichTheyCame() throws InterruptedException {
+        add(Duration.ofHours(1), "c", "a", "b");
+        assertEquals(1, begun.size());
+        begun.take().getValue().failed(ErrorCode.HELD, "refused");
+        for (int i = 0; i < 2; i++) {
+            var next = begun.take();
+            next.getValue().done(next.getKey());
+        }
+        assertEquals(List.of("refused", "a", "b"), results);
+    }
+
+    @Test
+    void aVolumeThatIsNotServedKeepsNoOtherOut() throws InterruptedException {
+        add(Duration.ofMillis(1), "stuck", "next");
+        String first = begun.take().getKey();
+        assertEquals(Set.of("stuck", "next"), Set.of(first, begun.take().getKey()));
+    }
+
+    @Override
+    public void done(String result) {
+        results.add(result);
+    }
+
+    @Override
+    public void failed(ErrorCode code, String message) {
+        results.add(message);
+    }
+}
