@@ -193,6 +193,12 @@ final class Session {
         }
     }
 
+    /** As {@link #show}, without ending the line. */
+    boolean showPart(String text) {
+        out.print(text);
+        return !out.checkError();
+    }
+
     /** Prints a text as it is; false if nobody can read it any more. */
     boolean show(String text) {
         out.println(text);

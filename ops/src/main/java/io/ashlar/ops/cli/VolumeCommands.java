@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.OverrideReport;
 import io.ashlar.ops.report.RekeyReport;
 import io.ashlar.ops.report.VolumeReport;
@@ -132,7 +133,9 @@ final class VolumeCommands {
             throw new StorageException(ErrorCode.INVALID, "--limit is at least 1");
         }
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
-        if (watch || session.format() == OutputFormat.JSON) {
+        if (session.format() == OutputFormat.JSON) {
+            session.converse(metadata -> streamJson(metadata, wanted));
+        } else if (watch) {
             session.print(watch, () -> session.converse(metadata -> all(metadata, wanted)));
         } else {
             session.converse(metadata -> stream(metadata, wanted));
@@ -141,6 +144,19 @@ final class VolumeCommands {
 
     private static VolumesReport all(MetadataClient metadata, VolumeSelection wanted) {
         return VolumesReport.of(Session.pages(metadata).all(true, wanted));
+    }
+
+    private boolean streamJson(MetadataClient metadata, VolumeSelection wanted) {
+        JsonPages json = new JsonPages("volumes");
+        String next =
+                Session.pages(metadata)
+                        .each(
+                                true,
+                                wanted,
+                                page ->
+                                        session.showPart(
+                                                json.page(VolumesReport.of(page).volumes())));
+        return session.show(json.end(Optional.of(next).filter(name -> !name.isEmpty())));
     }
 
     /** Prints what is there while the rest is asked for. */

@@ -11,8 +11,7 @@ public final class Json {
 
     private static final ObjectMapper TERSE =
             JsonMapper.builder().addModule(new Jdk8Module()).build();
-    private static final ObjectMapper INDENTED =
-            TERSE.copy().enable(SerializationFeature.INDENT_OUTPUT);
+    static final ObjectMapper INDENTED = TERSE.copy().enable(SerializationFeature.INDENT_OUTPUT);
 
     private Json() {}
 
