@@ -1,0 +1,204 @@
+package io.ashlar.ops.scale;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.attach.PlainClient;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntConsumer;
+
+/** Measures servers under many clients, and with a large volume. */
+final class ClientSteps {
+    private static final long EXTENT = 16L << 30;
+    private static final int BLOCK = 4096;
+
+    private final GroupSteps group;
+    private final Processes processes;
+    private final List<HostPort> servers;
+    private final String prefix = "v" + System.currentTimeMillis() + "-";
+    private final Map<Integer, PlainClient> clients = new ConcurrentHashMap<>();
+
+    private final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
+    /** What each client wrote last. */
+    private final Map<Integer, Long> written = new ConcurrentHashMap<>();
+
+    ClientSteps(GroupSteps group) {
+        this.group = group;
+        this.processes = group.processes();
+        this.servers = processes.nbd();
+    }
+
+    private void connect(int number, int server) {
+        Timing.until(() -> connected(number, server));
+    }
+
+    private boolean connected(int number, int server) {
+        try {
+            clients.put(number, PlainClient.attach(servers.get(server), prefix + number));
+            return true;
+        } catch (StorageException e) {
+            failures.merge(
+                    String.valueOf(e.getMessage()).replaceAll("^\\S+ |'[^']*'", ""),
+                    1,
+                    Integer::sum);
+            return false;
+        }
+    }
+
+    private void tellFailures() {
+        System.out.println("  attempts that failed: " + failures);
+        failures.clear();
+    }
+
+    void attach(int volumes, int extents) {
+        Timing.atOnce(volumes, i -> GroupSteps.make(group.client(), prefix + i, extents * EXTENT))
+                .join();
+        IntConsumer client =
+                i -> {
+                    connect(i, i % servers.size());
+                    use(i);
+                };
+        System.out.printf(
+                "  all have written after %.1f s%n",
+                processes.measure(() -> Timing.atOnce(volumes, client).join()));
+        tellFailures();
+    }
+
+    /** Compares the last write, and makes the next. */
+    private void use(int number) {
+        PlainClient client = Objects.requireNonNull(clients.get(number));
+        long last = written.getOrDefault(number, 0L);
+        if (ByteBuffer.wrap(client.read(0, BLOCK)).getLong() != last) {
+            throw new IllegalStateException(prefix + number + " has lost a write");
+        }
+        client.write(0, ByteBuffer.allocate(BLOCK).putLong(last + 1).array());
+        written.put(number, last + 1);
+    }
+
+    /** The clients of the killed server attach at the others. */
+    void kill() {
+        processes.process("server-1").destroyForcibly();
+        long killed = System.nanoTime();
+        CompletableFuture<Double> served =
+                Timing.atOnce(
+                                clients.size(),
+                                i -> {
+                                    if (i % servers.size() == 0) {
+                                        Objects.requireNonNull(clients.remove(i)).close();
+                                        connect(i, 1 + i % 2);
+                                    }
+                                    use(i);
+                                })
+                        .thenApply(_ -> Timing.since(killed));
+        Timing.until(() -> group.status().volumesDegraded() >= written.size());
+        System.out.printf("  all are listed as degraded after %.1f s%n", Timing.since(killed));
+        System.out.printf("  all have written after %.1f s%n", served.join());
+        tellFailures();
+    }
+
+    /** Each client reads and writes every two seconds meanwhile. */
+    void drain() {
+        ServerId server = new ServerId("server-2");
+        long leases = held(server);
+        AtomicBoolean over = new AtomicBoolean();
+        Queue<Double> stalls = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> load =
+                Timing.atOnce(
+                        clients.size(),
+                        i -> {
+                            Timing.pause(Duration.ofSeconds(2L * i).dividedBy(clients.size()));
+                            do {
+                                stalls.add(Timing.seconds(() -> use(i)));
+                                Timing.pause(Duration.ofSeconds(2));
+                            } while (!over.get());
+                        });
+        group.client().submit(new Command.DrainServer(server, true));
+        double seconds = Timing.seconds(() -> Timing.until(() -> held(server) == 0));
+        over.set(true);
+        load.join();
+        group.client().submit(new Command.DrainServer(server, false));
+        System.out.printf(
+                "  %d leases moved in %.1f s; longest stall %.2f s%n",
+                leases, seconds, Collections.max(stalls));
+    }
+
+    private long held(ServerId server) {
+        return new VolumePages(query -> (Answer.Volumes) group.client().ask(query))
+                .all(false, new VolumeSelection(prefix, Optional.empty(), "", 0)).volumes().stream()
+                        .flatMap(volume -> volume.lease().holder().stream())
+                        .filter(holder -> holder.server().equals(server))
+                        .count();
+    }
+
+    /** A volume with 100 blocks spread over it. */
+    void thin(int gib) {
+        String name = prefix + "thin-" + gib;
+        long bytes = (long) gib << 30;
+        GroupSteps.make(group.client(), name, bytes);
+        byte[] block = ByteBuffer.allocate(BLOCK).putLong(1).array();
+        long began = System.nanoTime();
+        try (BulkClient client = open(0, name)) {
+            System.out.printf("  attached in %.2f s%n", Timing.since(began));
+            for (int i = 0; i < 100; i++) {
+                client.write(bytes / BLOCK / 100 * i * BLOCK, block, 0, BLOCK);
+            }
+            client.flush();
+            System.out.printf("  block status in %.2f s%n", processes.measure(() -> map(client)));
+            processes.process("server-1").destroyForcibly();
+            began = System.nanoTime();
+        }
+        try (BulkClient client = open(1, name)) {
+            client.write(0, block, 0, BLOCK);
+            System.out.printf("  taken over %.2f s after a kill%n", Timing.since(began));
+        }
+        processes.control("restart", "server-1");
+        group.overstateDevices();
+        System.out.printf(
+                "  in sync again after %.2f s%n",
+                Timing.seconds(() -> Timing.until(() -> group.status().volumesDegraded() == 0)));
+        System.out.printf(
+                "  deleted in %.2f s%n",
+                Timing.seconds(() -> group.client().submit(new Command.DeleteVolume(name, true))));
+    }
+
+    private BulkClient open(int server, String name) {
+        return BulkClient.attach(
+                new BulkExport(
+                        List.of(servers.get(server)),
+                        name,
+                        Optional.empty(),
+                        () -> {},
+                        BulkExport.PATIENCE),
+                List.of("base:allocation"));
+    }
+
+    private static void map(BulkClient client) {
+        int requests = 0;
+        for (long at = 0; at < client.bytes(); requests++) {
+            int length = (int) Math.min((2L << 30) - BLOCK, client.bytes() - at);
+            at +=
+                    client.status(at, length).getFirst().stream()
+                            .mapToLong(BulkClient.Run::length)
+                            .sum();
+        }
+        System.out.printf("  %d requests%n", requests);
+    }
+}

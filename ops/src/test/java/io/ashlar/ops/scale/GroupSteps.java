@@ -1,0 +1,207 @@
+package io.ashlar.ops.scale;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.file.FileTree;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.raft.RaftMetadataClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Measures the metadata group. */
+record GroupSteps(Processes processes, MetadataClient client) {
+    private static final int CALLERS = 64;
+    private static final Duration HEARTBEAT = Duration.ofMillis(400);
+
+    Answer.Status status() {
+        return (Answer.Status) client.ask(new Query.ShowStatus());
+    }
+
+    /** Tells the group that devices have a PiB. Real ones of that size would reserve disk space. */
+    void overstateDevices() {
+        Answer.Servers all = (Answer.Servers) client.ask(new Query.ListServers());
+        for (ServerRow row : all.servers()) {
+            List<Command.OfferedDevice> devices =
+                    all.devices().stream()
+                            .filter(device -> device.server().equals(row.id()))
+                            .map(device ->
+                                    new Command.OfferedDevice(device.id(), device.path(), 1L << 50))
+                            .toList();
+            client.submit(
+                    new Command.RegisterServer(
+                            row.id(),
+                            row.identity(),
+                            row.nonce(),
+                            row.zone(),
+                            row.peerAddress(),
+                            row.nbdAddress(),
+                            devices));
+        }
+    }
+
+    static VolumeRow make(MetadataClient through, String name, long bytes) {
+        Answer answer =
+                through.submit(
+                        new Command.CreateVolume(
+                                UUID.randomUUID(), name, bytes, 0, new VolumePolicy(3, 1)));
+        if (answer instanceof Answer.Volume made) {
+            return made.view().volume();
+        }
+        throw new IllegalStateException(name + ": " + answer);
+    }
+
+    private List<RaftMetadataClient> connect(int count) {
+        String group = processes.group();
+        List<RaftMetadataClient> clients =
+                Stream.generate(() -> RaftMetadataClient.connect(group)).limit(count).toList();
+        clients.forEach(each -> each.ask(new Query.ShowStatus(true)));
+        return clients;
+    }
+
+    void create(int volumes, int connections) {
+        List<RaftMetadataClient> clients = connect(connections);
+        long before = status().appliedIndex();
+        AtomicInteger left = new AtomicInteger(volumes);
+        IntConsumer caller =
+                i -> {
+                    while (left.getAndDecrement() > 0) {
+                        make(clients.get(i % connections), "pvc-" + UUID.randomUUID(), 1 << 20);
+                    }
+                };
+        double seconds = processes.measure(() -> Timing.atOnce(CALLERS, caller).join());
+        System.out.printf(
+                "  %.0f a second, %d log entries%n",
+                volumes / seconds, status().appliedIndex() - before);
+        clients.forEach(MetadataClient::close);
+    }
+
+    void rest(int seconds) {
+        processes.measure(() -> Timing.pause(Duration.ofSeconds(seconds)));
+        System.out.printf("  %s leads%n", status().leader());
+    }
+
+    void ask() {
+        double[] times =
+                IntStream.range(0, 11)
+                        .mapToDouble(_ -> Timing.seconds(this::status))
+                        .sorted()
+                        .toArray();
+        VolumePages pages = new VolumePages(query -> (Answer.Volumes) client.ask(query));
+        double listed = Timing.seconds(() -> pages.each(true, VolumeSelection.ALL, _ -> true));
+        System.out.printf(
+                "  status %.1f ms; %d volumes listed in %.1f s%n",
+                times[5] * 1e3, status().volumes(), listed);
+    }
+
+    void failover() {
+        VolumeRow volume = make(client, "lease-" + UUID.randomUUID(), 1 << 20);
+        ServerRow server =
+                ((Answer.Servers) client.ask(new Query.ListServers())).servers().getFirst();
+        Command acquire =
+                new Command.AcquireLease(
+                        volume.id(), new Holder(server.id(), server.nonce()), false);
+        String leader = status().leader();
+        processes.process(leader).destroyForcibly();
+        long killed = System.nanoTime();
+        Timing.until(() -> client.submit(acquire) instanceof Answer.LeaseGranted);
+        System.out.printf("  a lease %.2f s after the leader was killed%n", Timing.since(killed));
+        client.submit(new Command.DeleteVolume(volume.name(), true));
+        System.out.printf(
+                "  it serves %.1f s after its start%n",
+                Timing.seconds(() -> processes.control("restart", leader)));
+    }
+
+    void install() throws IOException {
+        String peer = status().leader().equals("metadata-1") ? "metadata-2" : "metadata-1";
+        processes.control("restart", peer); // it takes a snapshot when it stops
+        processes
+                .logged(peer, "snapshot of the tables")
+                .forEach(line -> System.out.println("  " + line));
+        processes.control("kill", peer);
+        Path data = processes.directory().resolve(peer).resolve("data");
+        FileTree.delete(data);
+        long began = System.nanoTime();
+        processes.control("restart", peer);
+        Timing.until(() -> !Files.exists(data.resolve("new")));
+        System.out.printf(
+                "  an empty peer is a member %.1f s after its start%n", Timing.since(began));
+    }
+
+    /** Servers that are sessions only. The real ones are killed: they would dial these. */
+    void sessions(int count, int seconds) {
+        processes.running().tailMap("server").values().forEach(ProcessHandle::destroyForcibly);
+        List<RaftMetadataClient> clients = connect(CALLERS);
+        AtomicLong beats = new AtomicLong();
+        AtomicBoolean over = new AtomicBoolean();
+        int port = processes.nbd().getFirst().port();
+        List<ServerId> servers =
+                IntStream.range(0, count).mapToObj(i -> register(i, port)).toList();
+        CompletableFuture<Void> beating =
+                Timing.atOnce(
+                        count,
+                        i -> {
+                            Timing.pause(Duration.ofMillis(10L * i));
+                            while (!over.get()) {
+                                clients.get(i % CALLERS)
+                                        .ask(new Query.Heartbeat(servers.get(i), 1));
+                                beats.incrementAndGet();
+                                Timing.pause(HEARTBEAT);
+                            }
+                        });
+        Timing.until(() -> status().serversAlive() == count);
+        Timing.pause(Duration.ofSeconds(seconds)); // for the compiler
+        long index = status().appliedIndex();
+        beats.set(0);
+        double took = Timing.seconds(() -> rest(seconds));
+        System.out.printf(
+                "  %.0f heartbeats a second; %d sessions ended or began%n",
+                beats.get() / took, status().appliedIndex() - index);
+        over.set(true);
+        beating.join();
+        clients.forEach(MetadataClient::close);
+    }
+
+    /** On a port of this cluster, at a loopback address of its own. */
+    private ServerId register(int number, int port) {
+        ServerId id = new ServerId("session-" + number);
+        UUID identity = new UUID(1, number);
+        String host = "127.1.%d.%d".formatted(number / 250, 1 + number % 250);
+        Answer answer =
+                client.submit(
+                        new Command.RegisterServer(
+                                id,
+                                identity,
+                                1,
+                                id.name(),
+                                new HostPort(host, port),
+                                new HostPort(host, port + 1),
+                                List.of(
+                                        new Command.OfferedDevice(
+                                                new DeviceId(identity), "/none", 1L << 40))));
+        if (answer instanceof Answer.Rejected) {
+            throw new IllegalStateException(answer.toString());
+        }
+        return id;
+    }
+}

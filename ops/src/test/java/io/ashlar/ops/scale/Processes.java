@@ -1,0 +1,117 @@
+package io.ashlar.ops.scale;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.config.HostPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A running cluster of {@code ops/local-cluster}, and what its processes cost. */
+record Processes(String script, Path directory) {
+
+    /** Runs the script; returns what it printed. */
+    String control(String... words) {
+        List<String> command = new ArrayList<>(List.of(script));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--dir", directory.toString()));
+        try {
+            Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+            String output =
+                    new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.onExit().join().exitValue() != 0) {
+                throw new IllegalStateException(output);
+            }
+            return output;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private JsonNode env() {
+        try {
+            return new ObjectMapper().readTree(control("env"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    String group() {
+        return env().get("metadata").asText();
+    }
+
+    /** Where clients connect, in the order of the servers. */
+    List<HostPort> nbd() {
+        List<HostPort> all = new ArrayList<>();
+        env().get("nbd")
+                .forEach(uri -> all.add(HostPort.parse(URI.create(uri.asText()).getAuthority())));
+        return all;
+    }
+
+    SortedMap<String, ProcessHandle> running() {
+        SortedMap<String, ProcessHandle> all = new TreeMap<>();
+        env().get("pids")
+                .properties()
+                .forEach(pid ->
+                        ProcessHandle.of(pid.getValue().asLong())
+                                .ifPresent(process -> all.put(pid.getKey(), process)));
+        return all;
+    }
+
+    ProcessHandle process(String name) {
+        return Objects.requireNonNull(running().get(name));
+    }
+
+    /** Prints CPU, memory and threads of each process over some work; returns its seconds. */
+    double measure(Runnable work) {
+        SortedMap<String, ProcessHandle> all = running();
+        Map<String, Double> cpu = new HashMap<>();
+        all.forEach((name, process) -> cpu.put(name, -cpuSeconds(process)));
+        double seconds = Timing.seconds(work);
+        all.forEach((name, process) -> cpu.merge(name, cpuSeconds(process), Double::sum));
+        all.forEach((name, process) ->
+                System.out.printf(
+                        "  %-10s %.3f cores, %d MiB (at most %d), %d threads%n",
+                        name,
+                        cpu.getOrDefault(name, 0.0) / seconds,
+                        status(process, "VmRSS") >> 10,
+                        status(process, "VmHWM") >> 10,
+                        status(process, "Threads")));
+        return seconds;
+    }
+
+    private static double cpuSeconds(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElseThrow().toMillis() / 1e3;
+    }
+
+    private static long status(ProcessHandle process, String field) {
+        return Long.parseLong(
+                lines(Path.of("/proc/" + process.pid() + "/status"), field)
+                        .getFirst()
+                        .replaceAll("\\D", ""));
+    }
+
+    /** The lines of a process's log that have a text. */
+    List<String> logged(String name, String text) {
+        return lines(directory.resolve(name).resolve("log"), text);
+    }
+
+    private static List<String> lines(Path file, String text) {
+        try (Stream<String> lines = Files.lines(file)) {
+            return lines.filter(line -> line.contains(text)).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

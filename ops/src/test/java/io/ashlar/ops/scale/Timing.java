@@ -1,0 +1,52 @@
+package io.ashlar.ops.scale;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+/** Clock and threads of the measurements. */
+final class Timing {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private Timing() {}
+
+    static double seconds(Runnable work) {
+        long began = System.nanoTime();
+        work.run();
+        return since(began);
+    }
+
+    static double since(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+
+    static void pause(Duration time) {
+        try {
+            Thread.sleep(time);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static void until(BooleanSupplier condition) {
+        long began = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (since(began) > PATIENCE.toSeconds()) {
+                throw new IllegalStateException("not within " + PATIENCE);
+            }
+            pause(Duration.ofMillis(200));
+        }
+    }
+
+    /** A thread for each: clients block in native code. */
+    static CompletableFuture<Void> atOnce(int count, IntConsumer work) {
+        return CompletableFuture.allOf(
+                IntStream.range(0, count)
+                        .mapToObj(i ->
+                                CompletableFuture.runAsync(
+                                        () -> work.accept(i), Thread.ofPlatform().daemon()::start))
+                        .toArray(CompletableFuture<?>[]::new));
+    }
+}
