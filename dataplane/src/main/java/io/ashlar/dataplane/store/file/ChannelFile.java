@@ -58,6 +58,12 @@ final class ChannelFile implements DeviceFile {
     }
 
     @Override
+    public void truncate(long shorter) throws IOException {
+        channel.truncate(shorter);
+        length = shorter;
+    }
+
+    @Override
     public long reserved() {
         try (NativeFile file = NativeFile.openToWrite(path)) {
             return file.reserved();

@@ -19,6 +19,9 @@ public interface DeviceFile extends ByteSource, AutoCloseable {
      */
     boolean reserve(long at, long length) throws IOException;
 
+    /** Makes it shorter; what was set aside behind its new end goes, too. */
+    void truncate(long length) throws IOException;
+
     /** How many bytes the file system has given it, those included that were set aside. */
     long reserved();
 

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
 /**
  * Empties segments: what is still needed of one is appended anew, and the next checkpoint frees it.
@@ -87,18 +89,31 @@ final class Cleaner {
             }
         }
         if (best >= 0) {
-            long start = device.segments.start(best);
-            SegmentReader reader =
-                    new SegmentReader(
-                            device.legible,
-                            start + device.segments.segmentBytes(),
-                            device.segments.salt(best));
-            long generation = device.segments.generation(best);
-            victim =
-                    Optional.of(
-                            new Victim(best, generation, reader, start + device.superblock.unit()));
+            begin(best);
         }
         return best >= 0;
+    }
+
+    /** The last segment from {@code first} on that waits to be emptied, and is at most so full. */
+    OptionalInt last(int first, double full) {
+        long now = tail.position().generation();
+        return IntStream.iterate(device.segments.count() - 1, i -> i >= first, i -> i - 1)
+                .filter(i -> device.segments.cleanable(i, now, full))
+                .findFirst();
+    }
+
+    /** Begins to empty a segment. */
+    void begin(int segment) {
+        long start = device.segments.start(segment);
+        SegmentReader reader =
+                new SegmentReader(
+                        device.legible,
+                        start + device.segments.segmentBytes(),
+                        device.segments.salt(segment));
+        long generation = device.segments.generation(segment);
+        victim =
+                Optional.of(
+                        new Victim(segment, generation, reader, start + device.superblock.unit()));
     }
 
     private double score(int segment, long now) {

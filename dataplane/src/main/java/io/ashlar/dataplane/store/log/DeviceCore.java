@@ -47,6 +47,7 @@ final class DeviceCore {
     private final Checkpoint checkpoint;
     private final Appender appender;
     private final Housekeeping housekeeping;
+    private final Surplus surplus;
     private final Reads reads;
     private final TailReads tailReads;
     private final LongWork work = new LongWork();
@@ -87,6 +88,9 @@ final class DeviceCore {
         this.housekeeping =
                 new Housekeeping(
                         device, tail, space, checkpoint, appender, options.checkpointBytes());
+        this.surplus =
+                new Surplus(
+                        device, tail, space, reservation, durability, housekeeping.compaction());
         this.reads = new Reads(device, tail, errands);
         this.tailReads = new TailReads(device);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
@@ -138,8 +142,22 @@ final class DeviceCore {
         return failure;
     }
 
+    /** A second has passed. */
+    void tick() {
+        try {
+            if (failure.isEmpty()) {
+                surplus.tick();
+            }
+        } catch (IOException e) {
+            fail(e);
+        }
+    }
+
     /** Takes a request. What it appends is visible to the next one, and written by the flush. */
     void submit(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply) {
+        if (!(request instanceof StoreRequest.Verify)) {
+            housekeeping.compaction().pause();
+        }
         if (parked.isEmpty() || failure.isPresent()) {
             ask(new Parked(id, request, reply));
         } else {

@@ -23,6 +23,7 @@ final class DeviceThread implements Errands, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceThread.class);
     private static final int BATCH = 256;
+    private static final long TICK_NANOS = 1_000_000_000;
     private static final long LAZY_NANOS = 20_000_000;
 
     /** Longer than a read from the page cache, shorter than one from any disk. */
@@ -44,6 +45,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     private final ExecutorService syncs;
     private final ExecutorService reads;
     private final String name;
+    private long tickedAt = System.nanoTime();
     private int errands;
     private boolean closing;
     private boolean accepting = true;
@@ -130,6 +132,11 @@ final class DeviceThread implements Errands, AutoCloseable {
     private boolean turn() {
         take();
         batch.forEach(this::carryOut);
+        long now = System.nanoTime();
+        if (now - tickedAt >= TICK_NANOS && !closing) {
+            tickedAt = now;
+            carryOut(core::tick);
+        }
         carryOut(core::flush);
         return !closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty();
     }
@@ -152,7 +159,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         batch.clear();
         if (!core.busy()) {
             // Reads that end wake nobody: what they leave to do has time.
-            tasks.await(errands > 0 || closing ? LAZY_NANOS : Long.MAX_VALUE);
+            tasks.await(errands > 0 || closing ? LAZY_NANOS : TICK_NANOS);
         }
         tasks.drainTo(batch, BATCH);
     }

@@ -36,6 +36,7 @@ final class Housekeeping {
     private final Space space;
     private final Checkpoint checkpoint;
     private final Cleaner cleaner;
+    private final Compaction compaction;
     private final Appender appender;
     private final long checkpointBytes;
 
@@ -57,7 +58,12 @@ final class Housekeeping {
         this.checkpoint = checkpoint;
         this.appender = appender;
         this.cleaner = new Cleaner(device, tail, appender);
+        this.compaction = new Compaction(device.segments, tail, space, cleaner);
         this.checkpointBytes = checkpointBytes;
+    }
+
+    Compaction compaction() {
+        return compaction;
     }
 
     /** Bytes that cleaning has appended anew. */
@@ -101,7 +107,14 @@ final class Housekeeping {
 
     /** Whether {@link #step} has something to do now. */
     boolean busy() {
-        return giving() || checkpoint.storing() || (cleaner.active() && space.isShort());
+        return giving()
+                || checkpoint.storing()
+                || (cleaner.active() && space.isShort())
+                || compacts();
+    }
+
+    private boolean compacts() {
+        return compaction.busy() && !checkpoint.running();
     }
 
     /** Whether space may yet be gained without anybody dropping or trimming anything. */
@@ -138,6 +151,8 @@ final class Housekeeping {
         tidySome();
         if (needed || space.isShort()) {
             gainSpace(needed ? FULL_WHEN_NEEDED : FULL_AT_LEISURE);
+        } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
+            begin();
         }
         boolean due = logBytes >= checkpointBytes || space.isCrowded() || recycles();
         if (!checkpoint.running() && ((due && progressed()) || device.cache.crowded())) {

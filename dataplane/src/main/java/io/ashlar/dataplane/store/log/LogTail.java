@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,11 @@ final class LogTail {
     /** A sync of more than this is not made faster by preparing the space of the next. */
     private static final long SMALL_SYNC = 256 << 10;
 
+    /** No mirror has birth 0: whoever reads the log passes it by. */
+    private static final LogRecord NOBODYS =
+            new LogRecord(
+                    RecordType.ZERO, true, new Owner(1, 0), Position.START, 0, 1, 0, new byte[0]);
+
     private final Superblock superblock;
     private final DeviceFile log;
     private final Segments segments;
@@ -32,6 +38,7 @@ final class LogTail {
     private final ByteBuffer buffer;
     private final int batchBytes;
     private final int aheadBytes;
+    private final long firstNumber;
 
     private int segment = -1;
     private long previous;
@@ -68,6 +75,7 @@ final class LogTail {
         this.previous = from.generation();
         this.previousEnd = from.end();
         this.number = from.number();
+        this.firstNumber = from.number();
         this.durable = from.number() - 1;
     }
 
@@ -255,6 +263,25 @@ final class LogTail {
             log.write(ByteBuffer.allocate((int) (to - at)), at);
         }
         prepared = to;
+    }
+
+    /** The segment that is being written; negative before the first. */
+    int segment() {
+        return segment;
+    }
+
+    /**
+     * Whether something is durable that was appended since the device was opened. From then on no
+     * recovery needs the headers of segments that an earlier crash left behind.
+     */
+    boolean settled() {
+        return durable >= firstNumber;
+    }
+
+    /** Goes on in the lowest free segment, with a record: no segment is without one. */
+    void moveOn() throws IOException {
+        nextSegment();
+        long _ = append(NOBODYS, new byte[0]);
     }
 
     /** Ends the segment and begins a free one; its header goes out with its first records. */

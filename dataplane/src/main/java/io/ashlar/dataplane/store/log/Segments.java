@@ -180,6 +180,12 @@ final class Segments {
         return Optional.empty();
     }
 
+    /** How many of the first so many are free. */
+    int freeBefore(int end) {
+        return (int)
+                Arrays.stream(generations, 0, Math.min(end, count)).filter(g -> g == 0).count();
+    }
+
     /** From now on what lies in it is of this generation. */
     void use(int segment, long generation, long salt) {
         free -= generations[segment] == 0 ? 1 : 0;

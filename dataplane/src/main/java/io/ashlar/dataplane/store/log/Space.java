@@ -132,6 +132,12 @@ final class Space {
         return keptWhenStuck != NOT_STUCK;
     }
 
+    /** How many segments hold what is live with ease: each half full, and a few to clean into. */
+    int front() {
+        long loose = 2 * segments.keptBlocks() * BLOCK_COST / tail.maxRecordBytes();
+        return (int) Math.min(segments.planned(), loose + CLEANERS_SEGMENTS + 1);
+    }
+
     /** Whether cleaning is due. */
     boolean isShort() {
         return segments.free() < reserve + Math.max(2, segments.count() / 32);

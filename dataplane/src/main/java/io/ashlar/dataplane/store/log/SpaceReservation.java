@@ -49,6 +49,15 @@ final class SpaceReservation {
         }
     }
 
+    /** Gives back all behind so many segments. The log is longer, and nothing there is in use. */
+    void cutTo(int count) throws IOException {
+        log.truncate(segments.start(count));
+        taken = Math.min(taken, count);
+        if (scarce) {
+            segments.limit(taken);
+        }
+    }
+
     /** While space is scarce one is tried each time, else nobody would learn of its end. */
     private boolean wantsMore(int before) {
         int free = segments.free() - (segments.count() - taken);

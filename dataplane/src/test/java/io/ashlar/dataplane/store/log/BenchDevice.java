@@ -95,11 +95,24 @@ final class BenchDevice implements Errands {
         return answers.getFirst();
     }
 
-    void close() throws IOException {
+    /** So many seconds pass, in which nobody asks. */
+    void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            core.tick();
+            core.flush();
+            finish();
+        }
+    }
+
+    private void finish() {
         while (core.busy() || !syncs.isEmpty()) {
             core.flush();
             sync();
         }
+    }
+
+    void close() throws IOException {
+        finish();
         core.close();
     }
 

@@ -108,6 +108,11 @@ final class FaultyFiles implements DeviceFiles {
         }
 
         @Override
+        public void truncate(long length) throws IOException {
+            file.truncate(length);
+        }
+
+        @Override
         public long reserved() {
             return file.reserved();
         }

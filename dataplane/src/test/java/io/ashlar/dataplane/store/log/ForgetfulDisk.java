@@ -28,6 +28,9 @@ final class ForgetfulDisk implements DeviceFiles {
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Write(String name, long at, byte[] bytes) implements Op {}
 
+        /** Durable at once: that is the worse case, for a file that stays long harms nobody. */
+        record Truncate(String name, long length) implements Op {}
+
         record Sync(String name) implements Op {}
 
         record SyncNames() implements Op {}
@@ -101,6 +104,7 @@ final class ForgetfulDisk implements DeviceFiles {
             switch (ops.get(done++)) {
                 case Op.Create(String name) -> durable.put(name, new SharedBytes());
                 case Op.Write write -> loose.add(write);
+                case Op.Truncate(String name, long length) -> file(durable, name).truncate(length);
                 case Op.Sync(String name) -> {
                     loose.stream()
                             .filter(w -> w.name.equals(name))
@@ -223,6 +227,12 @@ final class ForgetfulDisk implements DeviceFiles {
         @Override
         public boolean reserve(long at, long length) {
             return true;
+        }
+
+        @Override
+        public void truncate(long length) {
+            ops.add(new Op.Truncate(name, length));
+            file(files, name).truncate(length);
         }
 
         @Override

@@ -54,6 +54,11 @@ final class SharedBytes {
         }
     }
 
+    void truncate(long shorter) {
+        fill((int) shorter, length, (byte) 0);
+        length = (int) Math.min(length, shorter);
+    }
+
     void flip(long bit) {
         int place = (int) (bit / 8);
         piece(place >> SHIFT)[place & PIECE - 1] ^= (byte) (1 << bit % 8);

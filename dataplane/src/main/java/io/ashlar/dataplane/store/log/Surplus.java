@@ -1,0 +1,87 @@
+package io.ashlar.dataplane.store.log;
+
+import java.io.IOException;
+
+/**
+ * Gives the file system back what the log has not needed for long, by cutting its end off. What is
+ * set aside ahead of the log stays, so a file system that fills up meanwhile fails no write (P8).
+ */
+final class Surplus {
+
+    /** Segments that are used again are faster than new ones: none is given up in haste. */
+    static final int PATIENCE_SECONDS = 120;
+
+    /** Writes wait while the kernel drops what it has cached of them. */
+    private static final int SEGMENTS_A_SECOND = 2;
+
+    private final Device device;
+    private final LogTail tail;
+    private final Space space;
+    private final SpaceReservation reservation;
+    private final Durability durability;
+    private final Compaction compaction;
+
+    /** For how long the log has been too long, up to the patience. */
+    private int seconds;
+
+    /**
+     * How far behind the front the last compaction left something; that is no reason for another.
+     */
+    private int stuck;
+
+    Surplus(
+            Device device,
+            LogTail tail,
+            Space space,
+            SpaceReservation reservation,
+            Durability durability,
+            Compaction compaction) {
+        this.device = device;
+        this.tail = tail;
+        this.space = space;
+        this.reservation = reservation;
+        this.durability = durability;
+        this.compaction = compaction;
+    }
+
+    /** A second has passed. */
+    void tick() throws IOException {
+        Segments segments = device.segments;
+        int length = (int) Math.ceilDiv(device.log.size(), segments.segmentBytes());
+        int front = space.front();
+        if (length <= front + space.ahead()) {
+            seconds = 0;
+            stuck = 0;
+        } else if (seconds < PATIENCE_SECONDS) {
+            seconds++;
+        } else {
+            int needed = Math.max(front, segments.usedUpTo());
+            compact(front, needed - front);
+            int kept = Math.max(needed + space.ahead(), length - SEGMENTS_A_SECOND);
+            if (kept < length && tail.settled() && !durability.running()) {
+                cutTo(kept);
+            }
+        }
+    }
+
+    private void compact(int front, int behind) {
+        stuck = compaction.running() ? behind : Math.min(stuck, behind);
+        if (!compaction.running() && (behind > stuck + front / 2 || !tail.settled())) {
+            stuck = behind;
+            compaction.begin();
+        }
+        compaction.resume();
+    }
+
+    /**
+     * Crash order: 1. the mark allows the shorter log, durably; 2. the log is cut. No sync is under
+     * way that would write the old length into the mark again.
+     */
+    private void cutTo(int count) throws IOException {
+        long bytes = device.segments.start(count);
+        SyncedMark mark = SyncedMark.read(device.mark);
+        new SyncedMark(mark.through(), Math.min(mark.logBytes(), bytes)).write(device.mark);
+        device.mark.sync();
+        reservation.cutTo(count);
+    }
+}

@@ -1,0 +1,131 @@
+package io.ashlar.dataplane.store.log;
+
+import static io.ashlar.dataplane.store.log.Samples.M1;
+import static io.ashlar.dataplane.store.log.Samples.M2;
+import static io.ashlar.dataplane.store.log.Samples.payload;
+import static io.ashlar.dataplane.store.log.Samples.range;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.file.DeviceFiles;
+import io.ashlar.dataplane.store.file.DirectoryFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Space that a device does not need any more returns to its file system. */
+class SurplusTest {
+
+    private static final int SEGMENT = 64 << 10;
+    private static final long CAPACITY = 128L * SEGMENT;
+    private static final int WRITES = 900;
+    private static final int LONG = 3 * Surplus.PATIENCE_SECONDS;
+
+    private final Random random = new Random(3);
+
+    private BenchDevice open(DeviceFiles files, String boot) throws IOException {
+        return new BenchDevice(files, new Surroundings(Samples.boot(boot), random::nextLong));
+    }
+
+    private static void done(BenchDevice device, MirrorId mirror, StoreRequest request) {
+        assertEquals(new StoreAnswer.Done(), device.settle(mirror, request));
+    }
+
+    private static StoreRequest write(int block) {
+        return Samples.write(
+                1, block + 1L, new Change.Data(range(block, 1), payload(block, 1)), block);
+    }
+
+    /** One block in so many is of a mirror that stays; the other mirror is dropped. */
+    private BenchDevice thinnedOut(DeviceFiles files, int spread) throws IOException {
+        DeviceFormat.format(
+                files, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, SEGMENT, 512));
+        BenchDevice device = open(files, "boot-1");
+        done(device, M1, new StoreRequest.Create(Samples.label(1, WRITES)));
+        done(device, M2, new StoreRequest.Create(Samples.label(2, WRITES)));
+        for (int i = 0; i < WRITES; i++) {
+            done(device, M1, write(i));
+            if (i % spread == spread - 1) {
+                done(device, M2, write(i / spread));
+            }
+        }
+        done(device, M1, new StoreRequest.Drop());
+        return device;
+    }
+
+    private static void assertHolds(BenchDevice device, int blocks) {
+        for (int block = 0; block < blocks; block++) {
+            assertEquals(
+                    new StoreAnswer.Blocks(payload(block, 1)),
+                    device.settle(M2, new StoreRequest.Read(range(block, 1))));
+        }
+    }
+
+    @Test
+    void theFileSystemGetsItBackInTimeAndTheLogGrowsAgain(@TempDir Path directory)
+            throws IOException {
+        BenchDevice device = thinnedOut(DirectoryFiles.hold(directory), 60);
+        DeviceFile log = device.device().log;
+        long before = log.size();
+
+        device.pass(Surplus.PATIENCE_SECONDS - 1);
+        assertTrue(log.size() >= before);
+        device.pass(LONG);
+
+        assertTrue(log.reserved() < before / 3, log.reserved() + " of " + before);
+        int setAside = (int) (log.reserved() / SEGMENT) - device.device().segments.usedUpTo();
+        assertTrue(setAside >= 10, setAside + " segments are left for a full file system");
+        for (int block = WRITES / 60; block < WRITES; block++) {
+            done(device, M2, write(block));
+        }
+        device.close();
+        BenchDevice again = open(DirectoryFiles.hold(directory), "boot-1");
+        assertHolds(again, WRITES);
+        again.close();
+    }
+
+    /** With a spread of 6 every segment holds something, those in front, too. */
+    @ParameterizedTest
+    @ValueSource(ints = {6, 20, WRITES + 1})
+    void itComesToRestAlsoAfterARestart(int spread) throws IOException {
+        ForgetfulDisk disk = new ForgetfulDisk();
+        thinnedOut(disk, spread).close();
+        BenchDevice device = open(disk, "boot-1");
+
+        device.pass(LONG);
+        int operations = disk.operations();
+        device.pass(LONG);
+
+        assertEquals(operations, disk.operations());
+        long most = 2L * (WRITES / spread) * 4400 + 16L * SEGMENT;
+        assertTrue(device.device().log.size() <= most, device.device().log.size() + " > " + most);
+        assertHolds(device, WRITES / spread);
+    }
+
+    @Test
+    void aPowerCutAfterAnyOperationLosesNothing() throws IOException {
+        ForgetfulDisk first = new ForgetfulDisk();
+        thinnedOut(first, 60).close();
+        ForgetfulDisk disk = first.settled();
+        open(disk, "boot-1").pass(LONG);
+        assertTrue(disk.content(Device.LOG).length < first.content(Device.LOG).length / 3);
+
+        ForgetfulDisk.Cursor cursor = disk.new Cursor();
+        while (cursor.advance()) {
+            for (ForgetfulDisk.Fate fate :
+                    List.of(ForgetfulDisk.NONE, ForgetfulDisk.random(random))) {
+                assertHolds(open(cursor.crashed(fate), "boot-2"), WRITES / 60);
+            }
+        }
+    }
+}
