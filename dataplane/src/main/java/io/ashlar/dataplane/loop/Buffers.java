@@ -31,24 +31,35 @@ public final class Buffers {
                     CACHED_NORMAL,
                     /* useCacheForAllThreads= */ false);
 
-    /** Of one read from a socket: four times Netty's default, for a tenth less CPU. */
-    private static final int MAX_READ_BYTES = 256 << 10;
+    /** Of one read from a link: four times Netty's default, for a tenth less CPU. */
+    private static final int LINK_READ_BYTES = 256 << 10;
+
+    /** Each of thousands of clients may hold one while it waits for room. */
+    private static final int CLIENT_READ_BYTES = 64 << 10;
 
     /** A block and its header come in one read, however short the messages before it were. */
     private static final int MIN_READ_BYTES = 8 << 10;
 
     /** Then the loop's other channels have their turn. */
-    private static final int READS_A_TURN = 2;
+    private static final int TURN_BYTES = 512 << 10;
 
     private Buffers() {}
 
-    /** Has a channel use them; before its first read. */
-    public static void use(Channel channel) {
+    /** Has a link between servers use them; before its first read. */
+    public static void useForLink(Channel channel) {
+        use(channel, LINK_READ_BYTES);
+    }
+
+    /** The same for a client's connection. */
+    public static void useForClient(Channel channel) {
+        use(channel, CLIENT_READ_BYTES);
+    }
+
+    private static void use(Channel channel, int readBytes) {
         channel.config()
                 .setAllocator(POOL)
                 .setRecvByteBufAllocator(
-                        new AdaptiveRecvByteBufAllocator(
-                                        MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES)
-                                .maxMessagesPerRead(READS_A_TURN));
+                        new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, readBytes)
+                                .maxMessagesPerRead(TURN_BYTES / readBytes));
     }
 }

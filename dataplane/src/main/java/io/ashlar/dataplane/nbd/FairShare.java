@@ -6,7 +6,7 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 /**
  * Keeps a volume from filling the queues of links and devices, in which its neighbours wait, too.
  * While another volume of this server is busy, each has the same small amount of reads and writes
- * under way; the rest waits in its clients' sockets. Alone, a volume has no such bound.
+ * under way; the rest waits in its connections. Alone, a volume has no such bound.
  *
  * <p>One for each connection, confined to its loop. A connection may always have one request under
  * way, so it waits for no answer but its own.

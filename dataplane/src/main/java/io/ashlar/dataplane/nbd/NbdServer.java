@@ -155,7 +155,7 @@ public final class NbdServer implements AutoCloseable {
 
         @Override
         protected void initChannel(Channel channel) {
-            Buffers.use(channel);
+            Buffers.useForClient(channel);
             if (connections.size() >= service.limits().connections()) {
                 service.metrics().dropped();
                 var _ = channel.close();

@@ -14,6 +14,7 @@ import io.ashlar.dataplane.nbd.protocol.Session;
 import io.ashlar.dataplane.nbd.protocol.StatusPayload;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.netty.buffer.ByteBuf;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,12 +24,17 @@ import java.util.Optional;
  * they become ready. Runs on the volume's loop.
  *
  * <p>A request whose header is read but for which the window has no room is <em>parked</em>:
- * nothing behind it is read.
+ * nothing behind it is read. One that exceeds the volume's {@link FairShare} is <em>deferred</em>:
+ * reading goes on, for a client's close is seen only when what lies before it has been read.
  */
 final class Transmission implements BytePool.Holder {
 
     private static final byte[] NOTHING = {};
 
+    /** A request that is whole and allowed, and has taken {@code cost} of the window. */
+    private record Received(RequestHeader header, long cost, Runnable submit) {}
+
+    private final ArrayDeque<Received> deferred = new ArrayDeque<>();
     private final Session session;
     private final AttachedVolume volume;
     private final Inflow inflow;
@@ -43,7 +49,6 @@ final class Transmission implements BytePool.Holder {
     private final Replies replies;
 
     private Optional<Refusal> refusal = Optional.empty();
-    private List<Integer> contexts = List.of();
     private long cost;
     private boolean parked;
     private boolean resting;
@@ -187,8 +192,11 @@ final class Transmission implements BytePool.Holder {
         window.pool().leave(this);
     }
 
-    /** Forgets a request of which not everything was read. */
+    /** Forgets the requests that the volume has not been asked for. */
     private void abandonUnread() {
+        while (!deferred.isEmpty()) {
+            window.give(deferred.remove().cost());
+        }
         if (admitted) {
             admitted = false;
             window.give(cost);
@@ -199,6 +207,10 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean step() {
+        if (!deferred.isEmpty() && !resting && share.admits(deferred.element().header())) {
+            deferred.remove().submit().run();
+            return !closed;
+        }
         if (parked) {
             return admit();
         }
@@ -220,6 +232,9 @@ final class Transmission implements BytePool.Holder {
 
     private void begin(RequestHeader request) {
         if (request.is(Command.DISC)) {
+            while (!deferred.isEmpty()) {
+                deferred.remove().submit().run();
+            }
             end();
             return;
         }
@@ -239,7 +254,7 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean admit() {
-        if (resting || !share.admits(reader.header())) {
+        if (resting) {
             window.leave(); // nobody is to wait behind it for bytes that it does not take
             return false;
         }
@@ -268,7 +283,7 @@ final class Transmission implements BytePool.Holder {
     private void execute(RequestHeader read, byte[] payload) {
         admitted = false;
         RequestHeader request = read;
-        contexts = session.contextIds();
+        List<Integer> contexts = session.contextIds();
         if (refusal.isEmpty() && payload.length > 0 && !request.is(Command.WRITE)) {
             Optional<StatusPayload> asked = StatusPayload.parse(payload, session);
             if (asked.isPresent()) {
@@ -282,7 +297,17 @@ final class Transmission implements BytePool.Holder {
         if (refusal.isPresent()) {
             refuse(request, refusal.get());
         } else {
-            submit(request, payload);
+            received(request, payload, contexts, cost);
+        }
+    }
+
+    private void received(
+            RequestHeader request, byte[] payload, List<Integer> contexts, long cost) {
+        if (deferred.isEmpty() && share.admits(request)) {
+            submit(request, payload, contexts, cost);
+        } else {
+            deferred.add(
+                    new Received(request, cost, () -> submit(request, payload, contexts, cost)));
         }
     }
 
@@ -291,7 +316,7 @@ final class Transmission implements BytePool.Holder {
         send(replies.failure(request, why.error(), why.message()), cost);
     }
 
-    private void submit(RequestHeader request, byte[] payload) {
+    private void submit(RequestHeader request, byte[] payload, List<Integer> contexts, long cost) {
         Command command = Command.of(request.type());
         if (command != Command.FLUSH && request.length() == 0) {
             send(replies.success(request), cost);
@@ -302,36 +327,44 @@ final class Transmission implements BytePool.Holder {
         boolean fua = request.has(Command.FUA);
         switch (command) {
             case READ ->
-                    volume.read(offset, (int) length, exchange(request, Transmission::sendData));
+                    volume.read(
+                            offset, (int) length, exchange(request, cost, Transmission::sendData));
             case CACHE -> {
                 int cached = (int) Math.min(length, ExportReply.MAX_PAYLOAD);
-                volume.read(offset, cached, exchange(request, Transmission::sendSuccess));
+                volume.read(offset, cached, exchange(request, cost, Transmission::sendSuccess));
             }
             case WRITE ->
                     volume.write(
-                            offset, payload, fua, exchange(request, Transmission::sendSuccess));
+                            offset,
+                            payload,
+                            fua,
+                            exchange(request, cost, Transmission::sendSuccess));
             case TRIM ->
-                    volume.trim(offset, length, fua, exchange(request, Transmission::sendSuccess));
+                    volume.trim(
+                            offset,
+                            length,
+                            fua,
+                            exchange(request, cost, Transmission::sendSuccess));
             case WRITE_ZEROES ->
                     volume.zero(
                             offset,
                             length,
                             !request.has(Command.NO_HOLE),
                             fua,
-                            exchange(request, Transmission::sendSuccess));
-            case FLUSH -> volume.flush(exchange(request, Transmission::sendSuccess));
+                            exchange(request, cost, Transmission::sendSuccess));
+            case FLUSH -> volume.flush(exchange(request, cost, Transmission::sendSuccess));
             case BLOCK_STATUS ->
                     StatusInquiry.begin(
                             volume,
                             request,
                             session,
                             contexts,
-                            exchange(request, Transmission::sendStatus));
+                            exchange(request, cost, Transmission::sendStatus));
             case DISC -> throw new IllegalStateException("a disconnect is not submitted");
         }
     }
 
-    private <T> Exchange<T> exchange(RequestHeader request, Exchange.Answer<T> answer) {
+    private <T> Exchange<T> exchange(RequestHeader request, long cost, Exchange.Answer<T> answer) {
         long now = System.nanoTime();
         share.begun(request, now);
         return new Exchange<>(this, request, cost, now, answer);

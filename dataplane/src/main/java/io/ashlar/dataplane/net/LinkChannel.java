@@ -77,7 +77,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         this.called = called;
         this.home = home;
         this.handler = handler;
-        Buffers.use(channel);
+        Buffers.useForLink(channel);
         heartbeat = new Heartbeat(patience(endpoint.config()), new Signs());
         // A sign of life may wait behind megabytes on a slow network: that they go counts, too.
         outbox =

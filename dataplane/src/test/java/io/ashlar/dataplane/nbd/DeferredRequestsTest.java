@@ -1,0 +1,48 @@
+package io.ashlar.dataplane.nbd;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.dataplane.nbd.protocol.Dialect;
+import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What waits for its volume's share, over real sockets. */
+final class DeferredRequestsTest {
+
+    /** More than the kernel holds for a socket that nobody reads. */
+    private static final int WRITES = 200;
+
+    private static final int BYTES = 64 << 10;
+
+    @TempDir private Path directory;
+
+    @Test
+    @Timeout(60)
+    void aClientThatLeavesIsSeenToAndNothingOfItIsExecutedLater() throws Exception {
+        try (TestServer server = TestServer.open(directory)) {
+            var volume = server.directory.add("v", 64 << 20);
+            server.directory.add("n", 1 << 20);
+            Queue<Runnable> held = new ConcurrentLinkedQueue<>();
+            try (RawClient neighbour = RawClient.attach(server.address(), "n", Dialect.SIMPLE);
+                    RawClient client = RawClient.attach(server.address(), "v", Dialect.SIMPLE)) {
+                volume.steering().replies = held::add;
+                for (int i = 0; i < WRITES; i++) {
+                    neighbour.get(0, 512);
+                    client.write(0, i, (long) i * BYTES, new byte[BYTES]);
+                }
+            }
+            Await.until(() -> volume.steering().attachments.get() == 0);
+            int asked = volume.steering().requests.get();
+            assertTrue(asked < WRITES, "some were deferred");
+
+            volume.loop().submit(() -> held.forEach(Runnable::run)).sync();
+
+            assertEquals(asked, volume.loop().submit(volume.steering().requests::get).get());
+        }
+    }
+}
