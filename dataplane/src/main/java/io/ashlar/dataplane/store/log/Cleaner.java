@@ -127,8 +127,14 @@ final class Cleaner {
      * last record is done.
      */
     void step(long budget) throws IOException {
+        step(budget, Long.MAX_VALUE);
+    }
+
+    /** The same, and passes over about {@code distance} bytes at most: dead ones are read, too. */
+    void step(long budget, long distance) throws IOException {
         long left = budget;
-        while (left > 0 && victim.isPresent()) {
+        long passed = 0;
+        while (left > 0 && passed < distance && victim.isPresent()) {
             Victim v = victim.get();
             Optional<RecordFrame> frame = v.reader.record(v.at);
             if (frame.isEmpty()) {
@@ -143,6 +149,7 @@ final class Cleaner {
             left -= RECORD_COST + moved;
             left -= (device.cache.fetches() - fetches) * FETCH_COST;
             v.at += frame.get().recordBytes();
+            passed += frame.get().recordBytes();
         }
     }
 

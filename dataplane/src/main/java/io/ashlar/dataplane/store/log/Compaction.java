@@ -79,7 +79,7 @@ final class Compaction {
     boolean step(IntSupplier freeable) throws IOException {
         steps--;
         if (cleaner.active()) {
-            cleaner.step(Math.min(STEP_BYTES, segments.segmentBytes() / 4));
+            cleaner.step(Math.min(STEP_BYTES, segments.segmentBytes() / 4), 2 * STEP_BYTES);
             return false;
         }
         rounds--;
@@ -98,7 +98,8 @@ final class Compaction {
         if (emptied > 0) {
             return true;
         }
-        if (last.isEmpty() || !cleaner.pick(Math.min(FULL_IN_FRONT, space.mayEmpty()))) {
+        boolean done = last.isEmpty() && tail.segment() < front;
+        if (done || !cleaner.pick(Math.min(FULL_IN_FRONT, space.mayEmpty()))) {
             rounds = 0;
         }
         return false;

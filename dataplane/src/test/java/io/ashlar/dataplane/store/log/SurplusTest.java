@@ -42,17 +42,26 @@ class SurplusTest {
     }
 
     private static StoreRequest write(int block) {
-        return Samples.write(
-                1, block + 1L, new Change.Data(range(block, 1), payload(block, 1)), block);
+        return write(block, block);
     }
 
-    /** One block in so many is of a mirror that stays; the other mirror is dropped. */
-    private BenchDevice thinnedOut(DeviceFiles files, int spread) throws IOException {
+    private static StoreRequest write(long last, int block) {
+        return Samples.write(
+                1, last + 1, new Change.Data(range(block, 1), payload(block, 1)), last);
+    }
+
+    private BenchDevice withTwoMirrors(DeviceFiles files) throws IOException {
         DeviceFormat.format(
                 files, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, SEGMENT, 512));
         BenchDevice device = open(files, "boot-1");
         done(device, M1, new StoreRequest.Create(Samples.label(1, WRITES)));
         done(device, M2, new StoreRequest.Create(Samples.label(2, WRITES)));
+        return device;
+    }
+
+    /** One block in so many is of a mirror that stays; the other mirror is dropped. */
+    private BenchDevice thinnedOut(DeviceFiles files, int spread) throws IOException {
+        BenchDevice device = withTwoMirrors(files);
         for (int i = 0; i < WRITES; i++) {
             done(device, M1, write(i));
             if (i % spread == spread - 1) {
@@ -107,9 +116,38 @@ class SurplusTest {
         device.pass(LONG);
 
         assertEquals(operations, disk.operations());
-        long most = 2L * (WRITES / spread) * 4400 + 16L * SEGMENT;
-        assertTrue(device.device().log.size() <= most, device.device().log.size() + " > " + most);
+        assertShort(device, WRITES / spread);
         assertHolds(device, WRITES / spread);
+    }
+
+    /**
+     * In some, every segment of the front holds a little, and only the log's end lies behind it.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 60, 123})
+    void blocksThatWereOverwrittenAtRandomEndUpInFront(int seed) throws IOException {
+        random.setSeed(seed);
+        BenchDevice device = withTwoMirrors(new ForgetfulDisk());
+        int blocks = 1 + random.nextInt(150);
+        int until = random.nextInt(WRITES);
+        int spread = 1 + random.nextInt(12);
+        long last = 0;
+        for (int i = 0; i < WRITES; i++) {
+            done(device, M1, write(i));
+            if (i < until && random.nextInt(spread) == 0) {
+                done(device, M2, write(last++, random.nextInt(blocks)));
+            }
+        }
+        done(device, M1, new StoreRequest.Drop());
+
+        device.pass(LONG);
+
+        assertShort(device, blocks);
+    }
+
+    private static void assertShort(BenchDevice device, int blocks) throws IOException {
+        long most = 2L * blocks * 4400 + 16L * SEGMENT;
+        assertTrue(device.device().log.size() <= most, device.device().log.size() + " > " + most);
     }
 
     @Test
