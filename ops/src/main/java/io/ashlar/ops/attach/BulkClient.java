@@ -94,8 +94,7 @@ public final class BulkClient implements AutoCloseable {
             try {
                 return request.apply(connection);
             } catch (StorageException e) {
-                // An error that a server answers has another code: a flush tells of a loss only
-                // once (P5).
+                // An error that a server answers has another code.
                 if (e.code() != ErrorCode.UNAVAILABLE || attempt == ATTEMPTS) {
                     throw e;
                 }
@@ -131,9 +130,13 @@ public final class BulkClient implements AutoCloseable {
         tell(at -> at.zero(offset, length));
     }
 
-    /** Makes durable what was written, through whichever server. */
+    /**
+     * Makes durable what was written. Never asked twice: a lost answer may have told of a loss
+     * (P5).
+     */
     public void flush() {
-        tell(BulkConnection::flush);
+        reconnect();
+        connection.flush();
     }
 
     /** How a range, at most 2 GiB, begins in each context; at least one run each. */

@@ -54,6 +54,7 @@ final class BulkConnection implements AutoCloseable {
     private final ReentrantLock sending = new ReentrantLock();
     private final Map<Long, Request> open = new ConcurrentHashMap<>();
     private final AtomicLong cookies = new AtomicLong();
+    private volatile long heardAt = System.nanoTime();
     private volatile Optional<StorageException> broken = Optional.empty();
 
     /** What is asked for, and what has arrived of it. */
@@ -179,7 +180,7 @@ final class BulkConnection implements AutoCloseable {
     private Request ask(short type, int length, Request request, byte[] data, int from, int count) {
         long cookie = cookies.incrementAndGet();
         open.put(cookie, request);
-        watch(request);
+        watch(request, patience.toNanos());
         byte[] head = header(type, cookie, request.offset, length);
         sending.lock();
         try {
@@ -200,23 +201,33 @@ final class BulkConnection implements AutoCloseable {
     }
 
     /** A server that is frozen, or whose machine is gone, closes nothing. */
-    private void watch(Request request) {
+    private void watch(Request request, long nanos) {
         var _ =
                 request.answer
                         .handle((_, _) -> true)
-                        .completeOnTimeout(false, patience.toNanos(), TimeUnit.NANOSECONDS)
+                        .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
                         .thenAccept(answered -> {
                             if (!answered) {
-                                wire.reset();
-                                breakOff(failed("no answer within " + patience.toSeconds() + " s"));
+                                overdue(request);
                             }
                         });
+    }
+
+    private void overdue(Request request) {
+        long left = heardAt + patience.toNanos() - System.nanoTime();
+        if (left > 0) {
+            watch(request, left); // others are answered: it is only slow
+        } else {
+            wire.reset();
+            breakOff(failed("no answer within " + patience.toSeconds() + " s"));
+        }
     }
 
     private void receive() {
         try {
             while (broken.isEmpty()) {
                 receiveOne();
+                heardAt = System.nanoTime();
             }
         } catch (StorageException e) {
             breakOff(e);

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param servers that may serve it, the best first
  * @param confirm run after each attachment; throws if the name has passed to something else
- * @param patience with a request, before its server counts as gone
+ * @param patience with a server that answers nothing, before it counts as gone
  */
 public record BulkExport(
         List<HostPort> servers,
