@@ -118,10 +118,9 @@ final class Transmission implements BytePool.Holder {
         resting = true;
     }
 
-    /** The rest is over. */
+    /** The rest is over: the next {@link #pump} reads on. */
     void wake() {
         resting = false;
-        pump();
     }
 
     /** Reads on, and executes nothing more until {@link #goOn}. */
@@ -207,7 +206,8 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean step() {
-        if (!deferred.isEmpty() && !resting && share.admits(deferred.element().header())) {
+        // Also during a rest: what is deferred holds bytes that other volumes may wait for.
+        if (!deferred.isEmpty() && share.admits(deferred.element().header())) {
             deferred.remove().submit().run();
             return !closed;
         }

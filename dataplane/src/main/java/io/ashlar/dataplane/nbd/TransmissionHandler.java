@@ -139,7 +139,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
                                 () -> {
                                     if (begun == rests) {
                                         transmission.wake();
-                                        drain();
+                                        pump();
                                     }
                                 },
                                 nanos,
