@@ -28,9 +28,11 @@
     <!-- Tests with the tag "long" run by themselves: mvn verify -Plong. -->
     <excludedGroups>long</excludedGroups>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- With more than one process Maven's own JVM has to load the test classes, see below. -->
-    <test.processes>1</test.processes>
-    <test.heap>2g</test.heap>
+    <!-- Many test classes wait for servers that are away: others run meanwhile. -->
+    <test.processes>3</test.processes>
+    <test.heap>2500m</test.heap>
+    <!-- Tests end before optimized code would pay. -->
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -Xms384m</test.jvm.flags>
 
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -268,7 +270,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${ashlar.jvm.flags}</argLine>
+            <argLine>${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- The console shows tests; what they and their daemons print is beside the reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -347,9 +349,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <!-- Under an older JDK 3.5 cannot fork twice, and 3.6.0 runs no test and succeeds. -->
+        <version>3.6.1</version>
         <configuration>
-          <argLine>-Xmx${test.heap} ${ashlar.jvm.flags}</argLine>
+          <argLine>-Xmx${test.heap} ${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkCount>${test.processes}</forkCount>
@@ -395,17 +398,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- Many test classes wait for servers that are away: others run meanwhile. -->
-    <profile>
-      <id>side-by-side</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <test.processes>3</test.processes>
-        <test.heap>2500m</test.heap>
-      </properties>
     </profile>
     <!-- What takes long, and nothing else. -->
     <profile>

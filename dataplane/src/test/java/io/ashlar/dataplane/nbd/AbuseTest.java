@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.netty.buffer.ByteBufAllocator;

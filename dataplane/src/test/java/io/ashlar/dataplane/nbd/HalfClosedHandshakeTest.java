@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Counter;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;
 import io.ashlar.dataplane.nbd.protocol.Magic;

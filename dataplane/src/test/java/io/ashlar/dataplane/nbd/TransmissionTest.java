@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Access;
 import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.Dialect;

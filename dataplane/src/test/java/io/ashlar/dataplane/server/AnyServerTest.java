@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -143,9 +144,7 @@ class AnyServerTest {
         try (NbdClient client = cluster.connect("server-1", "data")) {
             client.write(0, new byte[20 << 20]);
         }
-        while (!allDevicesHold(20 << 20)) {
-            Thread.onSpinWait();
-        }
+        Await.until("all devices report it", 120, () -> allDevicesHold(20 << 20));
     }
 
     private static boolean allDevicesHold(long bytes) {

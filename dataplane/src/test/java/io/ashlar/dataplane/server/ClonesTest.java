@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -16,8 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,13 +40,10 @@ final class ClonesTest {
                 new Command.PlanSnapshots(
                         UUID.randomUUID(), List.of(new Command.WantedSnapshot(volume, name)), 0);
         assertInstanceOf(Answer.Snapshots.class, cluster.client().submit(plan));
-        await(() -> view(cluster, volume).snapshots().stream().allMatch(SnapshotRow::taken));
-    }
-
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            LockSupport.parkNanos(50_000_000);
-        }
+        Await.until(
+                "the tables show it",
+                120,
+                () -> view(cluster, volume).snapshots().stream().allMatch(SnapshotRow::taken));
     }
 
     /** A clone and its origin belong to different ones. */
@@ -116,7 +112,10 @@ final class ClonesTest {
                 try (NbdClient second = cluster.connect("server-1", "second")) {
                     assertArrayEquals(expected, second.read(0, SIZE), "while it copies");
                 }
-                await(() -> view(cluster, "test").volume().origin().isEmpty());
+                Await.until(
+                        "the tables show it",
+                        120,
+                        () -> view(cluster, "test").volume().origin().isEmpty());
                 assertInstanceOf(
                         Answer.Volume.class,
                         cluster.client().ask(new Query.ReadVolume(db)),

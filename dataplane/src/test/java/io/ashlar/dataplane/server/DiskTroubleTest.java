@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.model.DeviceState;
 import java.io.IOException;
@@ -14,8 +15,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -47,14 +46,6 @@ class DiskTroubleTest {
         return bytes;
     }
 
-    private static void await(String what, BooleanSupplier wanted) {
-        long start = System.nanoTime();
-        while (!wanted.getAsBoolean()) {
-            assertTrue(System.nanoTime() - start < 30_000_000_000L, "not within 30 s: " + what);
-            LockSupport.parkNanos(10_000_000);
-        }
-    }
-
     /** Turns over a bit of a block that lies in the log of a server's device. */
     private static void rot(String server, byte[] content, int block) throws IOException {
         Path log = cluster.device(server).resolve("log");
@@ -84,15 +75,16 @@ class DiskTroubleTest {
         rot("server-2", content, 6);
         rot("server-3", content, 2047);
 
-        await(
+        Await.until(
                 "four repairs",
+                30,
                 () ->
                         cluster.names().stream()
                                         .mapToLong(s ->
                                                 cluster.count(s, "coordinator.blocks.repaired"))
                                         .sum()
                                 >= 4);
-        await("a round more", new RoundsMore(2));
+        Await.until("a round more", 30, new RoundsMore(2));
         // Block 5 was bad twice: reading it for one mirror may have found the other.
         assertTrue(cluster.count("server-2", "scrub.blocks.bad") >= 1);
         for (String server : cluster.names()) {
@@ -108,7 +100,7 @@ class DiskTroubleTest {
     }
 
     /** Every server's scrub has ended so many rounds more than when this was made. */
-    private static final class RoundsMore implements BooleanSupplier {
+    private static final class RoundsMore implements Await.Condition<RuntimeException> {
 
         private final long[] wanted;
 
@@ -120,7 +112,7 @@ class DiskTroubleTest {
         }
 
         @Override
-        public boolean getAsBoolean() {
+        public boolean holds() {
             List<String> names = List.copyOf(cluster.names());
             for (int i = 0; i < wanted.length; i++) {
                 if (cluster.count(names.get(i), "scrub.rounds") < wanted[i]) {
@@ -151,8 +143,9 @@ class DiskTroubleTest {
             System.out.println("a failed device stalled its coordinator " + stalled + " ms");
             assertEquals(2, cluster.inSync("lives"));
             assertArrayEquals(content, client.read(0, SIZE));
-            await(
+            Await.until(
                     "the device is shown as failed",
+                    30,
                     () -> cluster.deviceRow("server-3").state() == DeviceState.FAILED);
             assertEquals(DeviceState.ONLINE, cluster.deviceRow("server-1").state());
         }
@@ -162,9 +155,10 @@ class DiskTroubleTest {
         // The server comes back with its device well again, and is caught up.
         cluster.stop("server-3");
         cluster.start("server-3");
-        await("three in sync", () -> cluster.inSync("lives") == 3);
-        await(
+        Await.until("three in sync", 30, () -> cluster.inSync("lives") == 3);
+        Await.until(
                 "the device is shown as well",
+                30,
                 () -> cluster.deviceRow("server-3").state() == DeviceState.ONLINE);
     }
 
@@ -195,7 +189,7 @@ class DiskTroubleTest {
 
             Files.delete(device);
             Files.move(disk, device);
-            await("three in sync", () -> cluster.inSync("late") == 3);
+            Await.until("three in sync", 30, () -> cluster.inSync("late") == 3);
             assertEquals(DeviceState.ONLINE, cluster.deviceRow("server-2").state());
         }
         try (NbdClient client = cluster.connect("server-2", "late")) {

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.dataplane.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -89,18 +89,6 @@ class FullDevicesTest {
         return at;
     }
 
-    private interface Attempt {
-        boolean succeeds() throws IOException;
-    }
-
-    private static void await(String what, Attempt wanted) throws IOException {
-        long start = System.nanoTime();
-        while (!wanted.succeeds()) {
-            assertTrue(System.nanoTime() - start < 30_000_000_000L, "not within 30 s: " + what);
-            LockSupport.parkNanos(20_000_000);
-        }
-    }
-
     @Test
     void aVolumeOnFullDevicesGetsNoSpaceAndSuffersNothingElse() throws Exception {
         byte[] content = random(1, SMALL / 2);
@@ -118,23 +106,27 @@ class FullDevicesTest {
             holder.flush();
             other.flush();
             other.trim(SMALL / 4, 2 * MIB);
-            await("what was trimmed is there again", () -> written(other, 0, random(1, 4096)));
+            Await.until(
+                    "what was trimmed is there again",
+                    30,
+                    () -> written(other, 0, random(1, 4096)));
             assertEquals(epoch, cluster.epoch("small"));
-            await("three are in sync", () -> cluster.inSync("small") == 3);
+            Await.until("three are in sync", 30, () -> cluster.inSync("small") == 3);
 
             filled = fill(ballast, filled);
             cluster.stop("server-1");
-            await("another has it", () -> cluster.epoch("small") > epoch);
+            Await.until("another has it", 30, () -> cluster.epoch("small") > epoch);
             fill(other, used); // what only the device that is gone had no room for
             other.flush();
             assertArrayEquals(new byte[MIB], other.read(SMALL / 4, MIB));
             other.trim(SMALL / 4, 2 * MIB);
             cluster.start("server-1");
-            await("the mirror on a full device is back", () -> cluster.inSync("small") == 3);
+            Await.until(
+                    "the mirror on a full device is back", 30, () -> cluster.inSync("small") == 3);
 
             long taken = cluster.epoch("small");
             ballast.trim(0, filled);
-            await("there is space again", () -> written(other, 0, content));
+            Await.until("there is space again", 30, () -> written(other, 0, content));
             assertArrayEquals(content, other.read(0, content.length));
             assertEquals(taken, cluster.epoch("small"));
         }

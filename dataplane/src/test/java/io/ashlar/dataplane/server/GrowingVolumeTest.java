@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -78,13 +79,9 @@ class GrowingVolumeTest {
                     NbdClient elsewhere = cluster.connect("server-2", "v")) {
                 elsewhere.write(0, bytes(0, BEFORE));
                 cluster.client().submit(new Command.GrowVolume(row(cluster).id(), AFTER));
-                while (row(cluster).outgrown()) {
-                    Thread.onSpinWait();
-                }
+                Await.until("it has grown", 120, () -> !row(cluster).outgrown());
                 Query anew = new Query.WantReconnect("v", 77);
-                while (!awaited(cluster, anew).isEmpty()) {
-                    Thread.onSpinWait();
-                }
+                Await.until("all are let go", 120, () -> awaited(cluster, anew).isEmpty());
                 assertTrue(holder.letGo());
                 assertTrue(elsewhere.letGo());
             }
@@ -112,9 +109,7 @@ class GrowingVolumeTest {
             try (NbdClient client = cluster.connect("server-2", "v")) {
                 assertTrue(client.size() == BEFORE || client.size() == AFTER);
             }
-            while (row(cluster).outgrown()) {
-                Thread.onSpinWait();
-            }
+            Await.until("it has grown", 120, () -> !row(cluster).outgrown());
             try (NbdClient client = cluster.connect("server-2", "v")) {
                 assertEquals(AFTER, client.size());
                 assertArrayEquals(model, client.read(0, AFTER));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -19,7 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ class OverriddenVolumeTest {
                 client.write(0, recent);
                 client.flush();
             }
-            await("one in sync", () -> cluster.inSync("v") == 1);
+            Await.until("one in sync", 60, () -> cluster.inSync("v") == 1);
             cluster.stop("server-1");
 
             cluster.start("server-2");
@@ -63,15 +63,17 @@ class OverriddenVolumeTest {
                             return client.read(0, old.length);
                         }
                     });
-            await(
+            Await.until(
                     "its server waits for the lost one",
+                    60,
                     () -> cluster.holder("v").equals(Optional.of("server-2")));
-            await("the operator is heard", () -> override(cluster) instanceof Answer.Done);
+            Await.until(
+                    "the operator is heard", 60, () -> override(cluster) instanceof Answer.Done);
             assertArrayEquals(old, waiting.get(60, TimeUnit.SECONDS));
 
             cluster.start("server-1");
             cluster.start("server-3");
-            await("three in sync", () -> cluster.inSync("v") == 3);
+            Await.until("three in sync", 60, () -> cluster.inSync("v") == 3);
             cluster.stop("server-2");
             try (NbdClient client = cluster.connect("server-1", "v")) {
                 assertArrayEquals(old, client.read(0, old.length));
@@ -116,15 +118,5 @@ class OverriddenVolumeTest {
                 .submit(
                         new Command.OverrideInSync(
                                 row.id(), row.setVersion(), chosen, "ann", "burnt", 0));
-    }
-
-    private static void await(String what, BooleanSupplier wanted) {
-        long began = System.nanoTime();
-        while (!wanted.getAsBoolean()) {
-            if (System.nanoTime() - began > PATIENCE) {
-                throw new AssertionError("not within a minute: " + what);
-            }
-            LockSupport.parkNanos(POLL);
-        }
     }
 }

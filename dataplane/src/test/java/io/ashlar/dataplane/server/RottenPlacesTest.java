@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.store.log.Damage;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.api.Answer;
@@ -37,8 +37,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,7 +109,7 @@ class RottenPlacesTest {
             clients.put(damage, client);
             read(damage, client);
         }
-        await("repairs", () -> repairs() >= ROTTEN_PAYLOADS);
+        Await.until("repairs", 60, () -> repairs() >= ROTTEN_PAYLOADS);
         for (NbdClient client : clients.values()) {
             client.flush(); // behind the repairs
             client.close();
@@ -220,8 +218,9 @@ class RottenPlacesTest {
     }
 
     private static void awaitThreeInSync(Damage damage) {
-        await(
+        Await.until(
                 damage + " in sync",
+                60,
                 () -> {
                     ExtentRow row = view(damage).extents().getFirst();
                     return row.inSync().size() == 3 && row.mirrors().size() == 3;
@@ -230,8 +229,9 @@ class RottenPlacesTest {
 
     /** Until other servers have let go of a volume, so that the victim coordinates it. */
     private static void awaitFree(Damage damage) {
-        await(
+        Await.until(
                 damage + " let go",
+                60,
                 () -> cluster.holder(volume(damage)).filter(h -> !h.equals(VICTIM)).isEmpty());
     }
 
@@ -239,14 +239,6 @@ class RottenPlacesTest {
         return cluster.names().stream()
                 .mapToLong(server -> cluster.count(server, "coordinator.blocks.repaired"))
                 .sum();
-    }
-
-    private static void await(String what, BooleanSupplier holds) {
-        long start = System.nanoTime();
-        while (!holds.getAsBoolean()) {
-            assertTrue(System.nanoTime() - start < 60_000_000_000L, what);
-            LockSupport.parkNanos(20_000_000);
-        }
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,9 +48,7 @@ final class SnapshotsOfVolumesTest {
     }
 
     private static void awaitTaken(TestCluster cluster, String volume) {
-        while (!taken(cluster, volume)) {
-            LockSupport.parkNanos(50_000_000);
-        }
+        Await.until("it is taken", 120, () -> taken(cluster, volume));
     }
 
     private byte[] bytes() {

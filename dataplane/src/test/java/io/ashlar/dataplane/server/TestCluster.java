@@ -24,23 +24,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Three metadata peers and three storage servers in this process. */
+/**
+ * A metadata peer and three storage servers in this process. Groups of three are tested in their
+ * own module, and over processes.
+ */
 final class TestCluster implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
@@ -62,16 +61,8 @@ final class TestCluster implements AutoCloseable {
     TestCluster(Path directory, UnaryOperator<ServerConfig> setUp) throws IOException {
         this.directory = directory;
         this.setUp = setUp;
-        List<HostPort> addresses = freeAddresses(3);
-        metadata = addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
-        String peers =
-                IntStream.range(0, 3)
-                        .mapToObj(i -> "m" + i + "@" + addresses.get(i))
-                        .collect(Collectors.joining(","));
-        for (int i = 0; i < 3; i++) {
-            parts.push(
-                    MetadataPeer.start(PeerConfig.of("m" + i, peers, directory.resolve("m" + i))));
-        }
+        metadata = freeAddress().toString();
+        parts.push(MetadataPeer.start(PeerConfig.of("m", "m@" + metadata, directory.resolve("m"))));
         client = new Patient(RaftMetadataClient.connect(metadata));
         parts.push(client);
         awaitGroup();
@@ -127,17 +118,15 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Below the range from which Linux takes the local ports of outgoing connections. */
-    private static List<HostPort> freeAddresses(int count) {
-        Set<HostPort> free = new HashSet<>();
-        while (free.size() < count) {
+    private static HostPort freeAddress() {
+        while (true) {
             int port = ThreadLocalRandom.current().nextInt(10_000, 32_000);
             try (ServerSocket probe = new ServerSocket(port)) {
-                free.add(new HostPort("127.0.0.1", probe.getLocalPort()));
+                return new HostPort("127.0.0.1", probe.getLocalPort());
             } catch (IOException e) {
                 LOG.debug("{} is taken", port, e);
             }
         }
-        return List.copyOf(free);
     }
 
     private ServerConfig config(String name) {

@@ -2,7 +2,6 @@ package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -61,10 +60,13 @@ class SlowSnapshotTest {
                     var _ = begun.await(100, TimeUnit.MILLISECONDS);
                 }
                 Thread.startVirtualThread(() -> client.submit(register(1000, 1)));
-                assertThrows(StorageException.class, () -> hasty.ask(new Query.ListVolumes()));
+                // A read waits only once that entry is committed.
+                TestGroup.await(() -> waitsInVain(hasty));
                 mayEnd.countDown();
                 int beats = heart.beats();
                 TestGroup.await(() -> heart.beats() > beats + 10);
+            } finally {
+                mayEnd.countDown(); // before the peer is closed, which waits for its snapshot
             }
             Answer.News news = (Answer.News) client.ask(new Query.ReadNews(0, 1000));
             assertFalse(
@@ -73,8 +75,15 @@ class SlowSnapshotTest {
                                     row.kind() == NewsKind.SERVER_GONE
                                             && row.server().equals("server-1")),
                     news.toString());
-        } finally {
-            mayEnd.countDown();
+        }
+    }
+
+    private static boolean waitsInVain(RaftMetadataClient client) {
+        try {
+            client.ask(new Query.ListVolumes());
+            return false;
+        } catch (StorageException e) {
+            return true;
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -181,7 +182,10 @@ final class TestGroup implements AutoCloseable {
 
     void stopAll() {
         // Each takes a second.
-        running.values().parallelStream().forEach(MetadataPeer::close);
+        running.values().stream()
+                .map(peer -> CompletableFuture.runAsync(peer::close, Thread.ofPlatform()::start))
+                .toList()
+                .forEach(CompletableFuture::join);
         running.clear();
     }
 }
