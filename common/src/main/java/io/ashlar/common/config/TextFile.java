@@ -3,8 +3,11 @@ package io.ashlar.common.config;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -31,6 +34,7 @@ import java.util.regex.Pattern;
 public record TextFile(Path path, List<String> lines) {
 
     private static final int LONGEST = 16 << 20;
+    private static final int HEAD = 4;
 
     private static final Pattern LINE_END = Pattern.compile("\\R");
     private static final Pattern SPACE = Pattern.compile("[\\p{Z}\\t]");
@@ -58,6 +62,21 @@ public record TextFile(Path path, List<String> lines) {
     /** The same of bytes that came from {@code path} in another way. */
     public static TextFile of(Path path, byte[] bytes) {
         return new TextFile(path, lines(path, bytes));
+    }
+
+    /** Opens a file that is too long to be read at once; its first bytes tell its encoding. */
+    public static BufferedReader open(Path path) throws IOException {
+        InputStream in = new BufferedInputStream(Files.newInputStream(path));
+        try {
+            in.mark(HEAD);
+            Encoding encoding = encoding(in.readNBytes(HEAD));
+            in.reset();
+            in.skipNBytes(encoding.mark);
+            return new BufferedReader(new InputStreamReader(in, encoding.charset));
+        } catch (IOException e) {
+            in.close();
+            throw e;
+        }
     }
 
     private static byte[] bytes(Path path) {

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.stream.LongStream;
 /** Plans the making and ending of volumes. */
 final class VolumePlans {
 
-    static final long DEFAULT_EXTENT = 16L << 30;
     static final long MIN_EXTENT = 1L << 20;
 
     /** What a resync can list in one message between servers. */
@@ -103,7 +103,7 @@ final class VolumePlans {
     }
 
     private static long extentBytes(Command.CreateVolume c) {
-        long bytes = c.extentBytes() == 0 ? DEFAULT_EXTENT : c.extentBytes();
+        long bytes = c.extentBytes() == 0 ? VolumePolicy.DEFAULT_EXTENT : c.extentBytes();
         if (bytes < MIN_EXTENT || bytes > MAX_EXTENT || bytes % MIN_EXTENT != 0) {
             throw new Refusal(
                     ErrorCode.INVALID,

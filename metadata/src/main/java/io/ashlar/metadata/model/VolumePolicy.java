@@ -19,6 +19,9 @@ public record VolumePolicy(
     /** The most mirrors an extent can have. */
     public static final int MAX_MIRRORS = 8;
 
+    /** Bytes of an extent, unless a volume was made with another size. */
+    public static final long DEFAULT_EXTENT = 16L << 30;
+
     /** Without limits. */
     public VolumePolicy(int mirrors, int minInSync) {
         this(mirrors, minInSync, VolumeLimits.NONE);

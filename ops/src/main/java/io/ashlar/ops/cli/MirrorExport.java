@@ -17,6 +17,7 @@ import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.BadBlock;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceReport;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -30,7 +31,7 @@ import java.util.Optional;
 final class MirrorExport {
 
     /** Of extents, unless a volume was made with another. */
-    private static final ByteSize USUAL = ByteSize.parse("16GiB");
+    private static final ByteSize USUAL = new ByteSize(VolumePolicy.DEFAULT_EXTENT);
 
     private final DeviceInspector inspector;
     private final List<StoredMirror> mirrors;

@@ -36,7 +36,7 @@ record FoundVolume(
         List<String> flaws) {
 
     /** What a volume of one extent may grow to before it gets another: nothing else is known. */
-    private static final long USUAL_EXTENT = 16L << 30;
+    private static final long USUAL_EXTENT = VolumePolicy.DEFAULT_EXTENT;
 
     /** An extent, its mirrors in order of their ids, and who of them holds everything. */
     record FoundExtent(long id, List<Found> mirrors, Verdict verdict) {

@@ -1,6 +1,5 @@
 package io.ashlar.ops.tables;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -8,28 +7,21 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ashlar.common.config.TextFile;
+import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
 import io.ashlar.metadata.codec.TableRowCodec;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.proto.Rows;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -42,7 +34,6 @@ public final class TableText {
 
     private static final String FORMAT = "ashlar tables";
     private static final int VERSION = 1;
-    private static final byte[] UTF_8_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
@@ -66,21 +57,8 @@ public final class TableText {
      * @throws StorageException {@code IO} if it cannot be written
      */
     public static void write(Path file, Source source, Consumer<Consumer<TableRow>> rows) {
-        Path next = file.resolveSibling(file.getFileName() + ".next");
         try {
-            try (FileChannel channel =
-                            FileChannel.open(
-                                    next,
-                                    StandardOpenOption.CREATE,
-                                    StandardOpenOption.TRUNCATE_EXISTING,
-                                    StandardOpenOption.WRITE);
-                    OutputStream out =
-                            new BufferedOutputStream(Channels.newOutputStream(channel))) {
-                write(out, source, rows);
-                out.flush();
-                channel.force(true);
-            }
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.replace(file, out -> write(out, source, rows));
         } catch (IOException | UncheckedIOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);
@@ -127,7 +105,7 @@ public final class TableText {
      *     WRONG_VERSION} if it is of a later version, {@code IO} if it cannot be read
      */
     public static void read(Path file, Consumer<? super TableRow> to) {
-        try (BufferedReader lines = open(file)) {
+        try (BufferedReader lines = TextFile.open(file)) {
             new TableText().read(file, lines, to);
         } catch (IOException e) {
             throw unreadable(file, e);
@@ -161,18 +139,6 @@ public final class TableText {
                                 ? "was changed, or cut short, in line "
                                 : "was cut short after line ")
                         + (rows + (line.isPresent() ? 2 : 1)));
-    }
-
-    /** An editor may have saved it: with a mark, or as UTF-16. */
-    private static BufferedReader open(Path file) throws IOException {
-        PushbackInputStream in =
-                new PushbackInputStream(new BufferedInputStream(Files.newInputStream(file)), 3);
-        byte[] mark = in.readNBytes(3);
-        boolean wide = mark.length > 1 && (mark[0] & mark[1]) == (byte) 0xFE && mark[0] != mark[1];
-        if (!Arrays.equals(mark, UTF_8_MARK)) {
-            in.unread(mark);
-        }
-        return new BufferedReader(new InputStreamReader(in, wide ? UTF_16 : UTF_8));
     }
 
     private static void checkHead(Path file, Optional<String> line) {

@@ -1,15 +1,16 @@
-package io.ashlar.ops.tables;
+package io.ashlar.common.crypt;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** The checksum of what is written as text. */
-final class Sha256 {
+/** SHA-256, for checksums of texts and for names made of other names. */
+public final class Sha256 {
 
     private Sha256() {}
 
-    static MessageDigest digest() {
+    /** A new one. */
+    public static MessageDigest digest() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
@@ -17,7 +18,8 @@ final class Sha256 {
         }
     }
 
-    static String hex(byte[] text) {
+    /** The digest as 64 hexadecimal digits. */
+    public static String hex(byte[] text) {
         return HexFormat.of().formatHex(digest().digest(text));
     }
 }
