@@ -17,12 +17,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mirrors move while a client writes, with real metadata peers, servers, devices and sockets. */
 @Timeout(120)
+@Tag("long")
 class MovingMirrorsTest {
 
     private static final int SIZE = 24 << 20;

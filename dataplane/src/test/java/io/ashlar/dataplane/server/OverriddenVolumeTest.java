@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with real metadata peers, servers, devices and sockets.
  */
 @Timeout(180)
+@Tag("long")
 class OverriddenVolumeTest {
 
     private static final long POLL = TimeUnit.MILLISECONDS.toNanos(20);

@@ -40,6 +40,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * DamagedPlacesTest} shows what the device itself says.
  */
 @Timeout(120)
+@Tag("long")
 class RottenPlacesTest {
 
     private static final String VICTIM = "server-1";

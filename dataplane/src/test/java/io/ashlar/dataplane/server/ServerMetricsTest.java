@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.Await;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -58,6 +59,8 @@ class ServerMetricsTest {
             cluster.createVolume("db", 1 << 20);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, new byte[4096]);
+                // Else a third server may take the volume over, to bring a slow mirror back.
+                Await.until("all are in sync", 60, () -> cluster.inSync("db") == 3);
             }
             cluster.stop("server-1");
             try (NbdClient client = cluster.connect(AT, "db")) {

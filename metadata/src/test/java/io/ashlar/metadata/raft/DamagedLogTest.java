@@ -20,10 +20,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A log whose process ended suddenly, and what its disk has made of it since. */
+@Tag("long")
 class DamagedLogTest {
 
     private static final int SERVERS = 80;

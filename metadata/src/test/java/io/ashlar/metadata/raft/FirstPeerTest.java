@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All peers lose their disks, and a copy of the tables begins the group anew. */
+@Tag("long")
 class FirstPeerTest {
 
     /** More rows than one answer has. */

@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers whose disks are lost come back with nothing, and the group forgets nothing. */
+@Tag("long")
 class LostDiskTest {
 
     private TestGroup group;

@@ -15,12 +15,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Volumes are saved to a directory and come back as they were. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class BackupIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The web page in a real browser, over real trouble. */
+@Tag("long")
 class ConsoleIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life of a volume as Kubernetes has it, over the driver's socket. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class CsiIT {
 
     private static final long MIB = 1 << 20;

@@ -37,12 +37,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the specification says that a driver must do with requests, without a mount. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class CsiRulesIT {
 
     private static final long MIB = 1 << 20;

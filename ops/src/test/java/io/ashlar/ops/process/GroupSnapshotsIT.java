@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * the log what has been acknowledged for the data.
  */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class GroupSnapshotsIT {
 
     private static final int SNAPSHOTS = 40;

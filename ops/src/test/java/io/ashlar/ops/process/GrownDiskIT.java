@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The disk of a virtual machine grows while the machine runs, as clients.md says. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class GrownDiskIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ashlar.ops.attach.BulkClient;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A volume goes back to a snapshot, and forward again to what it was until then. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class RevertIT {
 
     private static final int SIZE = 8 << 20;

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Snapshots come and go by themselves, and what somebody took by hand stays. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class ScheduleIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -17,9 +17,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The file system has less left than the device was promised: others fill it, too (P8). */
+@Tag("long")
 final class FullFileSystemTest {
 
     private static final int BLOCKS = 32;

@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The power goes, comes back, and goes again while the device is being opened: after every
  * operation of that. Whoever opens it then finds what the first crash had to leave.
  */
+@Tag("long")
 class RecoveryCrashTest {
 
     private static final int STEPS = 120;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Clients that write faster than the disk syncs, on a device that has hardly a free segment: space
  * comes back late, and what is left of it belongs to the cleaner and to checkpoints.
  */
+@Tag("long")
 class SlowSyncsTest {
 
     private static final int BLOCKS = 1 << 16;
