@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,18 @@ class LimitsTest {
     private static final Duration SILENCE = Duration.ofSeconds(9);
 
     @TempDir Path scratch;
+
+    /** On a busy machine the first handshake of a JVM takes longer than some tests allow one. */
+    @BeforeAll
+    static void loadClasses(@TempDir Path directory) throws Exception {
+        try (TestServer server = TestServer.open(directory);
+                RawClient client = RawClient.connect(server.address())) {
+            server.directory.add("vol", MIB);
+            client.send(new byte[] {0, 0, 0, 3});
+            client.send(Dialogue.optionBytes(OptionCode.GO, Dialogue.export("vol")));
+            assertEquals(Magic.OPTION_REPLY, client.in.readLong());
+        }
+    }
 
     static NbdLimits limits(int handshakes, int requests, Duration wait, Duration stall) {
         return limits(handshakes, requests, wait, 0, stall);
