@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nbd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.nbd.protocol.Dialect;
 import java.nio.file.Path;
 import java.util.Queue;
