@@ -113,7 +113,9 @@ public final class NbdServer implements AutoCloseable {
                         // All who wait: a few at each turn of a busy loop would time out.
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
-                                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(BACKLOG))
+                                new ServerChannelRecvByteBufAllocator()
+                                        .respectMaybeMoreData(false)
+                                        .maxMessagesPerRead(BACKLOG))
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
                         .childHandler(new Accept(listener));
