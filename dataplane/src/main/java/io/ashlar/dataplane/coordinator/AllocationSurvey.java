@@ -6,6 +6,7 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -68,12 +69,13 @@ final class AllocationSurvey implements Reply<byte[]> {
 
     @Override
     public void done(byte[] kinds) {
-        int from = 0;
-        for (int i = 1; i <= kinds.length; i++) {
-            if (i == kinds.length || kinds[i] != kinds[from]) {
-                add(kind(kinds[from]), i - from);
-                from = i;
-            }
+        for (int from = 0; from < kinds.length; ) {
+            // Each block against the next one, many at a time.
+            int same =
+                    Arrays.mismatch(kinds, from, kinds.length - 1, kinds, from + 1, kinds.length);
+            int run = same < 0 ? kinds.length - from : same + 1;
+            add(kind(kinds[from]), run);
+            from += run;
         }
         if (next == end || runs.size() >= ENOUGH_RUNS || questions == MOST_QUESTIONS) {
             reply.done(runs);

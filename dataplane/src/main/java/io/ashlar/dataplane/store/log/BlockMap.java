@@ -7,6 +7,7 @@ import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
@@ -351,11 +352,18 @@ final class BlockMap {
     /** One kind a block, as block status says it; a lost block counts as data. */
     byte[] kinds(BlockRange range) {
         byte[] kinds = new byte[range.count()];
-        MapPage page = empty;
-        for (int i = 0; i < kinds.length; i++) {
-            int index = indexOf(range.first() + i);
-            page = i == 0 || index == 0 ? pageOf(range.first() + i) : page;
-            kinds[i] = page.told(index);
+        for (int at = 0; at < kinds.length; ) {
+            int index = indexOf(range.first() + at);
+            int count = Math.min(Blocks.PER_PAGE - index, kinds.length - at);
+            MapPage page = pageOf(range.first() + at);
+            if (page == empty) {
+                Arrays.fill(kinds, at, at + count, page.told(0));
+            } else {
+                for (int i = 0; i < count; i++) {
+                    kinds[at + i] = page.told(index + i);
+                }
+            }
+            at += count;
         }
         return kinds;
     }
