@@ -16,7 +16,7 @@ import io.ashlar.metadata.catalog.Reconnects;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Schedules;
 import io.ashlar.metadata.catalog.Sessions;
-import io.ashlar.metadata.codec.CommandCodec;
+import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -33,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -85,6 +86,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ServerNews serverNews = new ServerNews();
     private final PeerLevels levels;
     private final AgendaWatch agenda;
+    private final OwnCommands own = new OwnCommands(this::propose);
     private volatile Roster roster = Roster.NONE;
     private final ProcessProbe probe =
             new ProcessProbe(ProcessProbe::connect, Thread::startVirtualThread);
@@ -258,9 +260,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private void tick() {
         try {
             checkAlive();
-            for (Command command : due()) {
-                propose(command);
-            }
+            own.propose(due(), System.nanoTime());
         } catch (RuntimeException | Error e) { // thrown on, it would be the last look
             long now = System.nanoTime();
             if (!failure.equals(e.toString()) || now - failedAt > TOLD_AGAIN_NANOS) {
@@ -405,7 +405,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         begin();
     }
 
-    private void propose(Command command) {
+    private CompletableFuture<?> propose(List<Command> commands) {
         RaftServer running = server.orElseThrow();
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()
@@ -416,16 +416,16 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         .setMessage(
                                 Message.valueOf(
                                         UnsafeByteOperations.unsafeWrap(
-                                                CommandCodec.toBytes(command))))
+                                                BatchCodec.ofCommands(commands))))
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
         try {
             // What becomes of it shows in the tables: the next look repeats what is still due.
-            var _ =
-                    running.submitClientRequestAsync(request)
-                            .whenComplete((reply, e) -> LOG.debug("{}: {} {}", command, reply, e));
+            return running.submitClientRequestAsync(request)
+                    .whenComplete((reply, e) -> LOG.debug("{}: {} {}", commands, reply, e));
         } catch (IOException e) {
-            LOG.debug("{} was not proposed", command, e);
+            LOG.debug("{} was not proposed", commands, e);
+            return CompletableFuture.failedFuture(e);
         }
     }
 
