@@ -20,12 +20,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,6 +45,9 @@ record GroupSteps(Processes processes, MetadataClient client) {
     void overstateDevices() {
         Answer.Servers all = (Answer.Servers) client.ask(new Query.ListServers());
         for (ServerRow row : all.servers()) {
+            if (row.id().name().startsWith("session-")) {
+                continue;
+            }
             List<Command.OfferedDevice> devices =
                     all.devices().stream()
                             .filter(device -> device.server().equals(row.id()))
@@ -151,25 +157,33 @@ record GroupSteps(Processes processes, MetadataClient client) {
     /** Servers that are sessions only. The real ones are killed: they would dial these. */
     void sessions(int count, int seconds) {
         processes.running().tailMap("server").values().forEach(ProcessHandle::destroyForcibly);
+        Set<ServerId> known =
+                ((Answer.Servers) client.ask(new Query.ListServers()))
+                        .servers().stream().map(ServerRow::id).collect(Collectors.toSet());
         List<RaftMetadataClient> clients = connect(CALLERS);
         AtomicLong beats = new AtomicLong();
         AtomicBoolean over = new AtomicBoolean();
         int port = processes.nbd().getFirst().port();
         List<ServerId> servers =
-                IntStream.range(0, count).mapToObj(i -> register(i, port)).toList();
-        CompletableFuture<Void> beating =
-                Timing.atOnce(
-                        count,
-                        i -> {
-                            Timing.pause(Duration.ofMillis(10L * i));
-                            while (!over.get()) {
-                                clients.get(i % CALLERS)
-                                        .ask(new Query.Heartbeat(servers.get(i), 1));
-                                beats.incrementAndGet();
-                                Timing.pause(HEARTBEAT);
-                            }
-                        });
+                IntStream.range(0, count).mapToObj(i -> new ServerId("session-" + i)).toList();
+        IntStream.range(0, count)
+                .filter(i -> !known.contains(servers.get(i)))
+                .forEach(i -> register(servers.get(i), i, port));
+        long registered = System.nanoTime();
+        IntConsumer sender =
+                first -> {
+                    while (!over.get()) {
+                        long began = System.nanoTime();
+                        for (int i = first; i < count; i += CALLERS) {
+                            clients.get(first).ask(new Query.Heartbeat(servers.get(i), 1));
+                            beats.incrementAndGet();
+                        }
+                        LockSupport.parkNanos(began + HEARTBEAT.toNanos() - System.nanoTime());
+                    }
+                };
+        CompletableFuture<Void> beating = Timing.atOnce(CALLERS, sender);
         Timing.until(() -> status().serversAlive() == count);
+        System.out.printf("  all are alive after %.1f s%n", Timing.since(registered));
         Timing.pause(Duration.ofSeconds(seconds)); // for the compiler
         long index = status().appliedIndex();
         beats.set(0);
@@ -183,8 +197,7 @@ record GroupSteps(Processes processes, MetadataClient client) {
     }
 
     /** On a port of this cluster, at a loopback address of its own. */
-    private ServerId register(int number, int port) {
-        ServerId id = new ServerId("session-" + number);
+    private void register(ServerId id, int number, int port) {
         UUID identity = new UUID(1, number);
         String host = "127.1.%d.%d".formatted(number / 250, 1 + number % 250);
         Answer answer =
@@ -202,6 +215,5 @@ record GroupSteps(Processes processes, MetadataClient client) {
         if (answer instanceof Answer.Rejected) {
             throw new IllegalStateException(answer.toString());
         }
-        return id;
     }
 }
