@@ -65,6 +65,9 @@ class ManyCallersTest {
                             .toList();
 
             for (int i = 0; i < VOLUMES; i++) {
+                if (i % CALLERS == 0) { // however slow the machine is, the session lasts
+                    client.ask(new Query.Heartbeat(Cluster.server(1), 1));
+                }
                 assertEquals("v" + i, Cluster.view(answers.get(i).join()).volume().name());
             }
             Answer.Status status = (Answer.Status) client.ask(new Query.ShowStatus());
