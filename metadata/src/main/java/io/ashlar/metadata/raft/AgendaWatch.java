@@ -13,11 +13,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a leader's {@link Agenda} up to date. With much that is unsettled a pass takes long, so it
- * runs beside the sessions, and a fifth of the time at most. Thread-safe.
+ * runs beside the sessions, and rests in between. Thread-safe.
  */
 final class AgendaWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgendaWatch.class);
     private static final int REST_PER_WORK = 4;
+
+    /** A pass may have been long because the process was frozen, and servers wait for the next. */
+    private static final long LONGEST_REST_NANOS = 2_000_000_000L;
 
     private final ExecutorService worker;
     private volatile Optional<Agenda> agenda = Optional.empty();
@@ -56,9 +59,7 @@ final class AgendaWatch implements AutoCloseable {
     private void pass(LiveTables tables, long appliedIndex, Observed observed) {
         long began = System.nanoTime();
         try {
-            agenda =
-                    Optional.of(
-                            tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda)));
+            publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda)));
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.debug("no agenda: servers ask, and hear why", e);
             restart();
@@ -67,9 +68,14 @@ final class AgendaWatch implements AutoCloseable {
         }
     }
 
+    /** Not that of an earlier leadership. */
+    private synchronized void publish(Agenda found) {
+        agenda = basis.map(_ -> found);
+    }
+
     private synchronized void rest(long worked) {
         working = false;
-        restsUntil = System.nanoTime() + REST_PER_WORK * worked;
+        restsUntil = System.nanoTime() + Math.min(LONGEST_REST_NANOS, REST_PER_WORK * worked);
     }
 
     Optional<Notice> notice(ServerId server) {

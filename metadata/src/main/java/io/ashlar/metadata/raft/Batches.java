@@ -33,7 +33,7 @@ final class Batches<T> {
         final Condition turn = lock.newCondition();
         boolean released;
 
-        /** Of one that is released; empty if the call before or with it has failed. */
+        /** Of one that is released; empty if it has to go alone. */
         Optional<Reply> reply = Optional.empty();
 
         Caller(T request) {
@@ -53,7 +53,7 @@ final class Batches<T> {
     /**
      * Waits for a request's reply.
      *
-     * @return empty if another caller's call has failed: the outcome is unknown
+     * @return empty if it is to be sent alone; it may have had its effect already
      * @throws StorageException as this caller's own call does
      */
     Optional<Reply> send(T request) {
@@ -64,7 +64,7 @@ final class Batches<T> {
             try {
                 replies = call.apply(batch);
             } finally {
-                release(replies);
+                release(batch.size(), replies);
             }
         }
         return caller.reply;
@@ -86,15 +86,18 @@ final class Batches<T> {
         }
     }
 
-    /** Without replies all are released: else each would wait for the limits of all before it. */
-    private void release(List<Reply> replies) {
+    /**
+     * Without replies all are released: else each would wait for the limits of all before it. So
+     * they are by a leader that takes one at a time: alone they go side by side.
+     */
+    private void release(int sent, List<Reply> replies) {
         lock.lock();
         try {
-            int count = replies.isEmpty() ? waiting.size() : replies.size();
+            int count = replies.size() < Math.min(2, sent) ? waiting.size() : replies.size();
             for (int i = 0; i < count; i++) {
                 Caller caller = waiting.removeFirst();
                 caller.released = true;
-                caller.reply = replies.isEmpty() ? Optional.empty() : Optional.of(replies.get(i));
+                caller.reply = i >= replies.size() ? Optional.empty() : Optional.of(replies.get(i));
                 caller.turn.signal();
             }
             if (!waiting.isEmpty()) {

@@ -44,7 +44,11 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         int written = tables.tally().level();
         IntPredicate known = level -> written >= level || group.knows(level);
         long at = known.test(Stamped.TIMED) ? millis : 0;
-        int room = known.test(Stamped.BATCHED) ? EXTENTS : 1;
+        // An earlier version halts at a batch. Leases alone must not bar a peer's way back to it.
+        boolean barred =
+                written >= Stamped.RENUMBERED
+                        || commands.stream().allMatch(Command.CreateVolume.class::isInstance);
+        int room = barred && known.test(Stamped.BATCHED) ? EXTENTS : 1;
         List<Optional<Proposals.Proposal>> plans = new ArrayList<>();
         List<Stamped> events = new ArrayList<>();
         for (int i = 0; i < commands.size() && room > 0; i++) {

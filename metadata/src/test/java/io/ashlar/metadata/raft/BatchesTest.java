@@ -86,6 +86,16 @@ class BatchesTest {
     }
 
     @Test
+    void aLeaderThatTakesOneAtATimeIsAskedSideBySide() {
+        taken = 1;
+        List<CompletableFuture<Optional<Reply>>> replies = callers(4);
+        ends.release(4);
+        assertEquals(
+                List.of(true, true, false, false),
+                replies.stream().map(reply -> reply.join().isPresent()).toList());
+    }
+
+    @Test
     void aFailedCallReleasesAllCallers() {
         taken = 0;
         List<CompletableFuture<Optional<Reply>>> replies = callers(3);

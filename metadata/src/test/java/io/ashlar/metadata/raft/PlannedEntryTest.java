@@ -96,6 +96,24 @@ class PlannedEntryTest {
                         Cluster.view(catalog.submit(large)).volume().id(),
                         Cluster.holder(1, 1),
                         false);
+        applied(plan(Event.LEVEL, create("c"), create("d")));
         assertEquals(1, plan(Event.LEVEL, acquire, create("b")).plans().size());
+    }
+
+    private Command acquire(String name) {
+        return new Command.AcquireLease(
+                Cluster.view(catalog.submit(create(name))).volume().id(),
+                Cluster.holder(1, 1),
+                false);
+    }
+
+    @Test
+    void leasesShareNoEntryWhileAPeerMayStillGoBack() {
+        Command[] leases = {acquire("a"), acquire("b")};
+        assertEquals(1, plan(Event.LEVEL, leases).events().size());
+
+        applied(plan(Event.LEVEL, create("c"), create("d")));
+
+        assertEquals(2, plan(Event.LEVEL, leases).events().size());
     }
 }
