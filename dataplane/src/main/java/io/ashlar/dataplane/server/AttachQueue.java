@@ -16,9 +16,16 @@ import java.util.function.Consumer;
  * that cannot be served keep no others out. Thread-safe.
  */
 final class AttachQueue {
+    /**
+     * Then a client goes without a place: the queue must not grow while clients give up and return.
+     */
+    private static final int MOST_TURNS_WAITED = 10;
+
+    private record Waiting(long since, Consumer<Runnable> attach) {}
+
     private final int places;
     private final Duration turn;
-    private final Queue<Consumer<Runnable>> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
     private int taken;
 
     /** With so many places, each kept for a turn at most. */
@@ -30,27 +37,32 @@ final class AttachQueue {
     /** Runs {@code attach} in its turn, and passes its result on. */
     <T> void add(Reply<T> reply, Consumer<Reply<T>> attach) {
         synchronized (this) {
-            waiting.add(leave -> attach.accept(leaving(leave, reply)));
+            waiting.add(
+                    new Waiting(System.nanoTime(), leave -> attach.accept(leaving(leave, reply))));
         }
         admit();
     }
 
     private void admit() {
-        next().ifPresent(attach -> {
+        for (var attach = next(); attach.isPresent(); attach = next()) {
             CompletableFuture<Boolean> over = new CompletableFuture<>();
             var _ =
                     over.completeOnTimeout(true, turn.toNanos(), TimeUnit.NANOSECONDS)
                             .thenRunAsync(this::left, Thread::startVirtualThread);
-            attach.accept(() -> over.complete(true));
-        });
+            attach.get().accept(() -> over.complete(true));
+        }
     }
 
     private synchronized Optional<Consumer<Runnable>> next() {
-        if (taken == places || waiting.isEmpty()) {
+        if (waiting.isEmpty() || (taken >= places && !overdue(waiting.element()))) {
             return Optional.empty();
         }
         taken++;
-        return Optional.of(waiting.remove());
+        return Optional.of(waiting.remove().attach());
+    }
+
+    private boolean overdue(Waiting client) {
+        return System.nanoTime() - client.since() > MOST_TURNS_WAITED * turn.toNanos();
     }
 
     private void left() {

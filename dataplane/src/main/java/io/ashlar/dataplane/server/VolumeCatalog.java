@@ -223,9 +223,16 @@ final class VolumeCatalog implements VolumeDirectory {
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
         attachedBefore.put(view.volume().name(), withoutList(view));
         Shard shard = placements.of(view.volume().id());
-        attaching.add(
-                reply,
-                inTurn -> shard.execute(() -> shard.attach(view, publication(name), inTurn)));
+        shard.execute(() -> {
+            if (shard.reaches(view.volume().id())) {
+                shard.attach(view, publication(name), reply); // needs no takeover, so no turn
+            } else {
+                attaching.add(
+                        reply,
+                        inTurn ->
+                                shard.execute(() -> shard.attach(view, publication(name), inTurn)));
+            }
+        });
     }
 
     /**

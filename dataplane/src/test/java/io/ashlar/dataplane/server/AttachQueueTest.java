@@ -6,11 +6,13 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Reply;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -44,6 +46,19 @@ class AttachQueueTest implements Reply<String> {
         add(Duration.ofMillis(1), "stuck", "next");
         String first = begun.take().getKey();
         assertEquals(Set.of("stuck", "next"), Set.of(first, begun.take().getKey()));
+    }
+
+    /** One turn each would take longer than this test may. */
+    @Test
+    void nobodyWaitsForTheTurnsOfThousandsThatAreStuck() throws InterruptedException {
+        String[] clients =
+                IntStream.range(0, 5000).mapToObj(Integer::toString).toArray(String[]::new);
+        add(Duration.ofMillis(20), clients);
+        Set<String> seen = new HashSet<>();
+        for (int i = 0; i < clients.length; i++) {
+            seen.add(begun.take().getKey());
+        }
+        assertEquals(Set.of(clients), seen);
     }
 
     @Override
