@@ -1,9 +1,11 @@
 package io.ashlar.dataplane.simulation;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.coordinator.SnapshotReader;
+import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.SnapshotMark;
@@ -39,7 +41,7 @@ final class GoingBack {
             VolumeView view = view(volume);
             List<SnapshotRow> rows = view.snapshots();
             if (rows.size() > 1 && !world.setup().clones() && !overridden(volume)) {
-                byte[] newest = read(volume, view, rows.getLast());
+                int[] newest = read(volume, view, rows.getLast());
                 check(volume, view, rows.getFirst(), rows.getLast(), newest);
                 if (rows.size() > 2) {
                     check(volume, view, rows.get(rows.size() - 2), rows.getLast(), newest);
@@ -62,13 +64,11 @@ final class GoingBack {
     }
 
     private void check(
-            Volume volume, VolumeView view, SnapshotRow then, SnapshotRow now, byte[] later) {
-        byte[] earlier = read(volume, view, then);
+            Volume volume, VolumeView view, SnapshotRow then, SnapshotRow now, int[] later) {
+        int[] earlier = read(volume, view, then);
         BitSet changed = changed(volume, view, then, now);
         for (int block = 0; block < Blocks.covering(volume.bytes()); block++) {
-            int from = block << Blocks.SHIFT;
-            int to = from + Blocks.SIZE;
-            if (!changed.get(block) && !Arrays.equals(earlier, from, to, later, from, to)) {
+            if (!changed.get(block) && earlier[block] != later[block]) {
                 throw new Violation(
                         NAME,
                         "block %d of %s differs between %s and %s, and has not changed"
@@ -77,10 +77,34 @@ final class GoingBack {
         }
     }
 
-    private byte[] read(Volume volume, VolumeView view, SnapshotRow snapshot) {
+    /** The checksum of each block. As a backup does, it reads only where data is: most is holes. */
+    private int[] read(Volume volume, VolumeView view, SnapshotRow snapshot) {
         int blocks = (int) Blocks.covering(volume.bytes());
-        Asking<Payload> everything = (reader, done) -> reader.read(0, blocks, reply(done));
-        return with(volume, view, snapshot, everything).bytes();
+        Asking<byte[]> survey = (reader, done) -> reader.survey(0, blocks, reply(done));
+        byte[] kinds = with(volume, view, snapshot, survey);
+        BitSet data = new BitSet();
+        for (int block = 0; block < blocks; block++) {
+            data.set(block, kinds[block] == PageImage.DATA);
+        }
+        int[] sums = new int[blocks];
+        Arrays.fill(sums, Checksum.ZERO_BLOCK);
+        return with(volume, view, snapshot, (reader, done) -> read(reader, data, sums, done));
+    }
+
+    private static void read(SnapshotReader reader, BitSet left, int[] sums, Consumer<int[]> done) {
+        if (left.isEmpty()) {
+            done.accept(sums);
+            return;
+        }
+        int first = left.nextSetBit(0);
+        int count = left.nextClearBit(first) - first;
+        left.clear(first, first + count);
+        Consumer<Payload> found =
+                run -> {
+                    System.arraycopy(run.checksums(), 0, sums, first, count);
+                    read(reader, left, sums, done);
+                };
+        reader.read(first, count, reply(found));
     }
 
     private BitSet changed(Volume volume, VolumeView view, SnapshotRow then, SnapshotRow now) {
