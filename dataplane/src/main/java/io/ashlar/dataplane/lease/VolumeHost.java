@@ -111,7 +111,15 @@ public final class VolumeHost {
      * that brings nothing. Clients that wait for the volume are not concerned.
      */
     public void care() {
-        if (epoch.isEmpty() && !acquiring && careBackoff.over(context.now())) {
+        if (epoch.isPresent()) {
+            // The tables know of no coordinator: this one may have been replaced, and never fenced
+            // (H32).
+            context.control()
+                    .read(
+                            id,
+                            context.onLoop(
+                                    rows -> rows.flatMap(view -> view).ifPresent(this::behind)));
+        } else if (!acquiring && careBackoff.over(context.now())) {
             caring = true;
             acquire();
         }

@@ -14,6 +14,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.Await;
 import io.ashlar.dataplane.forward.Route;
 import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.dataplane.lease.CopyShare;
@@ -194,6 +195,17 @@ final class CutOffTest implements ControlPlane {
         assertEquals(2, epoch);
     }
 
+    /** Another server had the lease meanwhile, and gave it back before it fenced anything (H32). */
+    @Test
+    void aReplacedCoordinatorThatIsToCareForItsVolumeStepsDown() {
+        onLoop(() -> shard.volume(view(ServerState.EXPIRED)).attach(new Outcome()));
+        onLoop(() -> epoch++);
+
+        onLoop(() -> shard.volume(view(ServerState.EXPIRED)).care());
+
+        Await.until(() -> shard.loop().submit(() -> released).syncUninterruptibly().getNow() == 1);
+    }
+
     /** Nobody else could serve it either, and the mirror's server may come back any moment. */
     @Test
     void keepsAVolumeWhoseServersAreAllGone() {
@@ -290,5 +302,7 @@ final class CutOffTest implements ControlPlane {
     }
 
     @Override
-    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {}
+    public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {
+        view.accept(Optional.of(Optional.of(view(ServerState.EXPIRED))));
+    }
 }
