@@ -430,6 +430,7 @@ final class DeviceCore {
                 return;
             }
             appender.append(mirror, draft.record(), draft.payload());
+            surplus.written(draft.payload().length);
             appended.add(reply);
         } else if ((giving || space.couldFit(draft.record().type(), bytes))
                 && housekeeping.mayGain()) {

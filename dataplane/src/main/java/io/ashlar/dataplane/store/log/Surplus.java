@@ -14,6 +14,11 @@ final class Surplus {
     /** Writes wait while the kernel drops what it has cached of them. */
     private static final int SEGMENTS_A_SECOND = 2;
 
+    /**
+     * A second in which clients write more begins the patience anew: a busy device is left alone.
+     */
+    static final long BUSY_BYTES = 1 << 20;
+
     private final Device device;
     private final LogTail tail;
     private final Space space;
@@ -28,6 +33,9 @@ final class Surplus {
      * How far behind the front the last compaction left something; that is no reason for another.
      */
     private int stuck;
+
+    /** By clients, in this second. */
+    private long written;
 
     Surplus(
             Device device,
@@ -44,8 +52,15 @@ final class Surplus {
         this.compaction = compaction;
     }
 
+    /** A mirror was given so many bytes. */
+    void written(int bytes) {
+        written += bytes;
+    }
+
     /** A second has passed. */
     void tick() throws IOException {
+        seconds = written > BUSY_BYTES ? 0 : seconds;
+        written = 0;
         Segments segments = device.segments;
         int length = (int) Math.ceilDiv(device.log.size(), segments.segmentBytes());
         int front = space.front();

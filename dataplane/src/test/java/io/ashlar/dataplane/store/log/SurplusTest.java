@@ -151,6 +151,21 @@ class SurplusTest {
     }
 
     @Test
+    void aBusyDeviceIsLeftAlone() throws IOException {
+        ForgetfulDisk disk = new ForgetfulDisk();
+        BenchDevice device = thinnedOut(disk, WRITES + 1);
+        device.pass(Surplus.PATIENCE_SECONDS - 1);
+        for (long last = 0; last <= Surplus.BUSY_BYTES / 4096; last++) {
+            done(device, M2, write(last, 0));
+        }
+        long before = device.device().log.size();
+
+        device.pass(Surplus.PATIENCE_SECONDS - 1);
+
+        assertEquals(before, device.device().log.size());
+    }
+
+    @Test
     void aPowerCutAfterAnyOperationLosesNothing() throws IOException {
         ForgetfulDisk first = new ForgetfulDisk();
         thinnedOut(first, 60).close();
