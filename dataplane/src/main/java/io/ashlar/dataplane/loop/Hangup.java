@@ -29,16 +29,23 @@ public final class Hangup {
     private static final short CLOSED_BY_PEER = 0x2000;
     private static final short BROKEN = 0x8 | 0x10;
 
-    private static final MethodHandle POLL = poll();
+    private static final long FIONREAD = 0x541B;
+
+    private static final MethodHandle POLL =
+            function("poll", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+    private static final MethodHandle IOCTL =
+            function(
+                    "ioctl",
+                    FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
+                    Linker.Option.firstVariadicArg(2));
 
     private Hangup() {}
 
-    @SuppressWarnings("restricted") // the one function, with its types
-    private static MethodHandle poll() {
+    @SuppressWarnings("restricted") // the functions above, with their types
+    private static MethodHandle function(
+            String name, FunctionDescriptor type, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("poll"),
-                FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
+        return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 
     /** Whether it has; false where that cannot be learnt, on loops of the JDK's selector. */
@@ -49,6 +56,17 @@ public final class Hangup {
     /** Whether it neither sends nor receives any more. */
     public static boolean both(Channel channel) {
         return came(channel, BROKEN);
+    }
+
+    /** How many bytes the kernel holds unread: behind a full buffer no close arrives. */
+    public static int unread(UnixChannel channel) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment bytes = arena.allocate(JAVA_INT);
+            int failed = (int) IOCTL.invokeExact(channel.fd().intValue(), FIONREAD, bytes);
+            return failed == 0 ? bytes.get(JAVA_INT, 0) : 0;
+        } catch (Throwable e) {
+            throw new IllegalStateException("ioctl", e); // it throws nothing; its handle might
+        }
     }
 
     private static boolean came(Channel channel, short events) {

@@ -26,6 +26,9 @@ final class Contact {
      */
     private static final int QUESTIONS = 2;
 
+    /** With less unread, the client's kernel is free to send what it has. */
+    private static final int CONGESTED_BYTES = 16 << 10;
+
     private final Channel channel;
     private final long silenceMillis;
     private final EpollTcpInfo tcp = new EpollTcpInfo();
@@ -49,6 +52,20 @@ final class Contact {
     /** Whether the client has closed the connection, behind whatever it had sent before. */
     boolean closedByClient() {
         return Hangup.of(channel);
+    }
+
+    /** Whether a close may wait in the client's kernel, behind data that is not read here. */
+    boolean mayHideClose() {
+        return channel instanceof EpollSocketChannel socket
+                && socket.isActive()
+                && Hangup.unread(socket) >= CONGESTED_BYTES;
+    }
+
+    /** Whether the client's kernel has yet to answer something that was sent. */
+    boolean unacknowledged() {
+        return channel instanceof EpollSocketChannel socket
+                && socket.isActive()
+                && socket.tcpInfo(tcp).unacked() > 0;
     }
 
     /** Whether nothing can be sent to the client any more. */

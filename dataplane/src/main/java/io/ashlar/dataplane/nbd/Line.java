@@ -6,6 +6,11 @@ interface Line {
     /** Read from the socket, or leave what comes in the kernel. */
     void reading(boolean wanted);
 
+    /**
+     * Whether the client is known to wait for the next request; if not, a pump follows once it is.
+     */
+    boolean present();
+
     /** Drain the outbox before long. */
     void flushSoon();
 

@@ -31,6 +31,10 @@ final class Outbox {
     private long queued;
     private int copied;
     private long held;
+
+    /** How many bytes of the next reply went ahead of it. */
+    private int ahead;
+
     private int leavingRequests;
     private long leavingCost;
 
@@ -48,13 +52,23 @@ final class Outbox {
 
     /** Appends a part of a reply. */
     void add(byte[] bytes, int from, int to) {
-        append(new Part(bytes, from, to, NO_COST));
+        append(new Part(bytes, from + ahead, to, NO_COST));
+        ahead = 0;
     }
 
     /** Appends the last part of a reply to a request that took {@code cost} of the window. */
     void addLast(byte[] bytes, int from, int to, long cost) {
         held += cost;
-        append(new Part(bytes, from, to, cost));
+        append(new Part(bytes, from + ahead, to, cost));
+        ahead = 0;
+    }
+
+    /** Between replies: has something to send, if only a byte of the next reply's {@code magic}. */
+    void addAhead(byte[] magic) {
+        if (parts.isEmpty() && ahead < magic.length) {
+            append(new Part(magic, ahead, ahead + 1, NO_COST));
+            ahead++;
+        }
     }
 
     private void append(Part part) {

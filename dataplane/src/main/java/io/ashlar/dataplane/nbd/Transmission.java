@@ -24,8 +24,9 @@ import java.util.Optional;
  * they become ready. Runs on the volume's loop.
  *
  * <p>A request whose header is read but for which the window has no room is <em>parked</em>:
- * nothing behind it is read. One that exceeds the volume's {@link FairShare} is <em>deferred</em>:
- * reading goes on, for a client's close is seen only when what lies before it has been read.
+ * nothing behind it is read. One that exceeds the volume's {@link FairShare}, or waits for a {@link
+ * CloseProbe}, is <em>deferred</em>: reading goes on, for a client's close is seen only when what
+ * lies before it has been read.
  */
 final class Transmission implements BytePool.Holder {
 
@@ -135,6 +136,13 @@ final class Transmission implements BytePool.Holder {
         pump();
     }
 
+    /** Puts the beginning of the next reply into the outbox, if there is to be one. */
+    void beginReply() {
+        if (busy() && !closed) {
+            outbox.addAhead(replies.magic());
+        }
+    }
+
     /** Whether a request waits for room. */
     boolean parked() {
         return parked;
@@ -207,7 +215,7 @@ final class Transmission implements BytePool.Holder {
 
     private boolean step() {
         // Also during a rest: what is deferred holds bytes that other volumes may wait for.
-        if (!deferred.isEmpty() && share.admits(deferred.element().header())) {
+        if (!deferred.isEmpty() && mayBegin(deferred.element().header())) {
             deferred.remove().submit().run();
             return !closed;
         }
@@ -228,6 +236,10 @@ final class Transmission implements BytePool.Holder {
             case BROKEN -> drop("a request does not begin as one");
         }
         return !closed;
+    }
+
+    private boolean mayBegin(RequestHeader request) {
+        return line.present() && share.admits(request);
     }
 
     private void begin(RequestHeader request) {
@@ -303,7 +315,7 @@ final class Transmission implements BytePool.Holder {
 
     private void received(
             RequestHeader request, byte[] payload, List<Integer> contexts, long cost) {
-        if (deferred.isEmpty() && share.admits(request)) {
+        if (deferred.isEmpty() && mayBegin(request)) {
             submit(request, payload, contexts, cost);
         } else {
             deferred.add(

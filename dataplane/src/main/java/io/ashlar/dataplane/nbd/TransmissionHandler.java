@@ -46,6 +46,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private final BytePool pool;
     private final long stallNanos;
     private final Contact contact;
+    private final CloseProbe probe;
     private final Duration lookEvery;
     private final Wakefulness wakefulness;
     private final Runnable onWaking = this::wake;
@@ -78,6 +79,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         this.pool = service.pool(volume.loop());
         this.stallNanos = limits.stallTime().toNanos();
         this.contact = new Contact(channel, limits.silence());
+        this.probe = new CloseProbe(volume.loop(), contact, this::beginReply, this::probed);
         this.lookEvery = Contact.interval(limits.silence());
         this.wakefulness = service.wakefulness(volume.loop());
         Window window =
@@ -168,6 +170,32 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private void wake() {
         if (!heardAll && !transmission.ending() && contact.closedByClient()) {
             transmission.hold();
+        } else {
+            probe.doubt();
+            if (transmission.busy()) {
+                probe.ask(); // before what is under way is asked of another holder
+            }
+        }
+    }
+
+    @Override
+    public boolean present() {
+        probe.ask();
+        return probe.sure();
+    }
+
+    private void beginReply() {
+        transmission.beginReply();
+        drain();
+    }
+
+    private void probed() {
+        if (detached || !channel.isActive()) {
+            detach();
+        } else if (contact.broken()) {
+            leave("the client has left before its answers");
+        } else {
+            pump();
         }
     }
 
@@ -185,6 +213,8 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             } else {
                 reading(true);
             }
+        } else {
+            probe.doubt();
         }
     }
 

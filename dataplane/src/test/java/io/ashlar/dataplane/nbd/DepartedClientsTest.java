@@ -11,6 +11,7 @@ import io.ashlar.dataplane.nbd.protocol.Dialect;
 import io.ashlar.dataplane.nbd.protocol.Dialogue;
 import io.ashlar.dataplane.nbd.protocol.OptionCode;
 import io.netty.channel.EventLoop;
+import java.io.IOException;
 import java.net.SocketException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -25,6 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that went elsewhere while the server could not notice, and those that only seem so. */
 @Timeout(60)
@@ -118,6 +121,68 @@ class DepartedClientsTest {
             assertArrayEquals(new byte[3], stays.get(0, 3));
             assertEquals(1, volume.steering().requests.get());
             stays.close();
+        }
+    }
+
+    /** More than the server's kernel takes unread, less than the client's holds. */
+    private static final int CONGESTING_WRITES = 6;
+
+    private static void congest(RawClient client) throws IOException {
+        client.socket.setSendBufferSize(4 * MIB);
+        for (int i = 0; i < CONGESTING_WRITES; i++) {
+            client.write(0, i, 0, new byte[48 << 10]);
+        }
+    }
+
+    @Test
+    void aCloseBehindAFullSocketIsFoundAfterASleep() throws Exception {
+        try (TestServer server = TestServer.open(scratch)) {
+            MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
+            RawClient client = RawClient.attach(server.address(), "vol", Dialect.SIMPLE);
+            try (var _ = new Sleep(volume.loop())) {
+                congest(client);
+                client.close();
+            }
+
+            Await.until(() -> volume.steering().attachments.get() == 0);
+            assertEquals(0, volume.steering().requests.get());
+        }
+    }
+
+    @Test
+    void aCloseBehindAFullSocketIsFoundAtARollCall() throws Exception {
+        try (TestServer server = TestServer.open(scratch)) {
+            MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
+            RawClient client = RawClient.attach(server.address(), "vol", Dialect.SIMPLE);
+            volume.loop()
+                    .submit(() -> {
+                        congest(client);
+                        client.close();
+                        volume.attached().forEach(MemoryVolume::callRoll);
+                        return true;
+                    })
+                    .get();
+
+            Await.until(() -> volume.steering().attachments.get() == 0);
+            assertEquals(0, volume.steering().requests.get());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClientThatOnlyFilledItsSocketGetsWholeReplies(Dialect dialect) throws Exception {
+        try (TestServer server = TestServer.open(scratch)) {
+            MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
+            try (RawClient client = RawClient.attach(server.address(), "vol", dialect)) {
+                try (var _ = new Sleep(volume.loop())) {
+                    congest(client);
+                }
+
+                for (int i = 0; i < CONGESTING_WRITES; i++) {
+                    assertEquals(i, client.chunk(0).cookie());
+                }
+                assertArrayEquals(new byte[3], client.get(0, 3));
+            }
         }
     }
 

@@ -199,6 +199,11 @@ public final class TransmissionFuzz implements FuzzTarget {
         }
 
         @Override
+        public boolean present() {
+            return true;
+        }
+
+        @Override
         public void flushSoon() {}
 
         @Override

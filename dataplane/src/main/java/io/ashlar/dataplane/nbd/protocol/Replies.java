@@ -3,6 +3,7 @@ package io.ashlar.dataplane.nbd.protocol;
 import io.ashlar.dataplane.volume.Allocation;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 
 /** The bytes of replies in the dialect of a session. Payloads of reads are added by the caller. */
@@ -30,6 +31,11 @@ public final class Replies {
 
     public Replies(Dialect dialect) {
         this.dialect = dialect;
+    }
+
+    /** What every reply begins with. */
+    public byte[] magic() {
+        return Arrays.copyOf(success(new RequestHeader(0, 0, 0, 0, 0)), Integer.BYTES);
     }
 
     /** Success without a payload; as a simple reply to a read, the header before its data. */
