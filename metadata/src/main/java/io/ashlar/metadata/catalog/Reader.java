@@ -77,7 +77,7 @@ public final class Reader {
                 boolean registered = row.filter(r -> r.nonce() == h.nonce()).isPresent();
                 String warning =
                         row.filter(r -> group.observed().cutOff().contains(r.id()))
-                                .flatMap(new Problems(tables, group.observed())::unreached)
+                                .flatMap(r -> new Problems(tables, group.observed()).unreached(r))
                                 .map(Problem::message)
                                 .orElse("");
                 yield new Answer.Heard(

@@ -70,6 +70,17 @@ class AtRestTest {
     }
 
     @Test
+    void aHeartbeatCostsTheSameHoweverManyServersThereAre() {
+        assertEquals(rowsOfHeartbeat(catalog(3)), rowsOfHeartbeat(catalog(100)));
+    }
+
+    private static long rowsOfHeartbeat(Catalog catalog) {
+        CountedTables tables = new CountedTables(catalog.tables());
+        Reader.answer(tables.view(), GROUP, new Query.Heartbeat(server(1), 1));
+        return tables.rows();
+    }
+
+    @Test
     void ofWhatHasNowhereToGoOnlySomeIsLookedAtEachTime() {
         long[] rows = new long[2];
         for (int i = 0; i < rows.length; i++) {
