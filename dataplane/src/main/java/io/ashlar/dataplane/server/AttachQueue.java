@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Reply;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,22 +10,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Lets clients attach a few at a time, in the order in which they came. Hundreds of takeovers at
- * once would all miss their deadlines. One that takes long loses its place and goes on, so volumes
- * that cannot be served keep no others out. Thread-safe.
+ * Lets clients attach a few at a time, in the order in which they came. Thousands of takeovers at
+ * once would all miss their deadlines, and leave good mirrors behind. One that takes long loses its
+ * places and goes on, so volumes that cannot be served keep no others out. Thread-safe.
  */
 final class AttachQueue {
     /**
-     * Then a client goes without a place: the queue must not grow while clients give up and return.
+     * Then a client goes without places: the queue must not grow while clients give up and return.
      */
-    private static final int MOST_TURNS_WAITED = 10;
+    private static final int MOST_TURNS_WAITED = 30;
 
-    private record Waiting(long since, Consumer<Runnable> attach) {}
+    /** The same if nobody was attached for so long: those ahead are stuck, and take no time. */
+    private static final int MOST_TURNS_STUCK = 5;
+
+    private record Waiting(long since, int places, Consumer<Runnable> attach) {}
 
     private final int places;
     private final Duration turn;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private int taken;
+    private volatile long attachedAt = System.nanoTime();
 
     /** With so many places, each kept for a turn at most. */
     AttachQueue(int places, Duration turn) {
@@ -34,57 +37,68 @@ final class AttachQueue {
         this.turn = turn;
     }
 
-    /** Runs {@code attach} in its turn, and passes its result on. */
-    <T> void add(Reply<T> reply, Consumer<Reply<T>> attach) {
+    /**
+     * Runs {@code attach} in its turn, and passes its result on.
+     *
+     * @param weight how many places it takes
+     */
+    <T> void add(int weight, Reply<T> reply, Consumer<Reply<T>> attach) {
         synchronized (this) {
             waiting.add(
-                    new Waiting(System.nanoTime(), leave -> attach.accept(leaving(leave, reply))));
+                    new Waiting(
+                            System.nanoTime(),
+                            weight,
+                            leave -> attach.accept(leaving(leave, reply))));
         }
         admit();
     }
 
     private void admit() {
-        for (var attach = next(); attach.isPresent(); attach = next()) {
+        for (var next = next(); next.isPresent(); next = next()) {
+            Waiting client = next.get();
             CompletableFuture<Boolean> over = new CompletableFuture<>();
             var _ =
                     over.completeOnTimeout(true, turn.toNanos(), TimeUnit.NANOSECONDS)
-                            .thenRunAsync(this::left, Thread::startVirtualThread);
-            attach.get().accept(() -> over.complete(true));
+                            .thenRunAsync(() -> left(client), Thread::startVirtualThread);
+            client.attach().accept(() -> over.complete(true));
         }
     }
 
-    private synchronized Optional<Consumer<Runnable>> next() {
+    private synchronized Optional<Waiting> next() {
         if (waiting.isEmpty() || (taken >= places && !overdue(waiting.element()))) {
             return Optional.empty();
         }
-        taken++;
-        return Optional.of(waiting.remove().attach());
+        taken += waiting.element().places();
+        return Optional.of(waiting.remove());
     }
 
     private boolean overdue(Waiting client) {
-        return System.nanoTime() - client.since() > MOST_TURNS_WAITED * turn.toNanos();
+        long waited = turnsSince(client.since());
+        return waited >= MOST_TURNS_WAITED
+                || Math.min(waited, turnsSince(attachedAt)) >= MOST_TURNS_STUCK;
     }
 
-    private void left() {
+    private long turnsSince(long then) {
+        return (System.nanoTime() - then) / turn.toNanos();
+    }
+
+    private void left(Waiting client) {
         synchronized (this) {
-            taken--;
+            taken -= client.places();
         }
         admit();
     }
 
-    private static <T> Reply<T> leaving(Runnable leave, Reply<T> reply) {
-        return new Reply<>() {
-            @Override
-            public void done(T result) {
-                leave.run();
-                reply.done(result);
-            }
-
-            @Override
-            public void failed(ErrorCode code, String message) {
-                leave.run();
-                reply.failed(code, message);
-            }
-        };
+    private <T> Reply<T> leaving(Runnable leave, Reply<T> reply) {
+        return Reply.of(
+                result -> {
+                    attachedAt = System.nanoTime();
+                    leave.run();
+                    reply.done(result);
+                },
+                (code, message) -> {
+                    leave.run();
+                    reply.failed(code, message);
+                });
     }
 }

@@ -41,9 +41,15 @@ final class VolumeCatalog implements VolumeDirectory {
     /** How long the metadata group may take to say that a name means another volume now. */
     private static final Duration NEWS = Duration.ofSeconds(1);
 
+    /** So many extents are taken over at once. */
+    private static final int EXTENTS_AT_ONCE = 160;
+
+    /** A lease costs about as much as so many extents. */
+    private static final int LEASE_WEIGHT = 4;
+
     private final MetadataClient client;
     private final Placements placements;
-    private final AttachQueue attaching = new AttachQueue(32, Duration.ofSeconds(1));
+    private final AttachQueue attaching = new AttachQueue(EXTENTS_AT_ONCE, Duration.ofSeconds(1));
     private final Map<String, VolumeView> attachedBefore = new ConcurrentHashMap<>();
 
     VolumeCatalog(MetadataClient client, Placements placements) {
@@ -227,7 +233,10 @@ final class VolumeCatalog implements VolumeDirectory {
             if (shard.reaches(view.volume().id())) {
                 shard.attach(view, publication(name), reply); // needs no takeover, so no turn
             } else {
+                // One large volume leaves places for others.
+                int weight = Math.min(EXTENTS_AT_ONCE / 2, LEASE_WEIGHT + view.extents().size());
                 attaching.add(
+                        weight,
                         reply,
                         inTurn ->
                                 shard.execute(() -> shard.attach(view, publication(name), inTurn)));

@@ -25,7 +25,7 @@ class AttachQueueTest implements Reply<String> {
     private void add(Duration turn, String... clients) {
         AttachQueue queue = new AttachQueue(1, turn);
         for (String client : clients) {
-            queue.add(this, reply -> begun.add(Map.entry(client, reply)));
+            queue.add(1, this, reply -> begun.add(Map.entry(client, reply)));
         }
     }
 
@@ -39,6 +39,15 @@ class AttachQueueTest implements Reply<String> {
             next.getValue().done(next.getKey());
         }
         assertEquals(List.of("refused", "a", "b"), results);
+    }
+
+    @Test
+    void fewerLargeVolumesAreTakenOverAtOnce() {
+        AttachQueue queue = new AttachQueue(10, Duration.ofHours(1));
+        for (int i = 0; i < 10; i++) {
+            queue.add(5, this, reply -> begun.add(Map.entry("large", reply)));
+        }
+        assertEquals(2, begun.size());
     }
 
     @Test
