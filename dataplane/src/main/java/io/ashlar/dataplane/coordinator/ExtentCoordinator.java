@@ -51,12 +51,16 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Consumer<String> resign;
     private final Flushes flushes;
     private final Membership membership;
+    private final Renewals renewals;
     private final SnapshotCosts snapshotCosts;
     private final CopyBudget budget;
     private final ResyncThrottle throttle = new ResyncThrottle();
     private final Map<Peer, Resync> resyncs = new LinkedHashMap<>();
     private final List<Runnable> untilActive = new ArrayList<>();
     private Phase phase = Phase.TAKING_OVER;
+
+    /** Whether time alone changes nothing; any request or message ends that. */
+    private boolean quiescent;
 
     /**
      * Begins the takeover.
@@ -81,11 +85,31 @@ final class ExtentCoordinator implements Writes.Listener {
         this.reads = new Reads(state, writes, inheritance);
         this.flushes = new Flushes(state, writes, reads::promisesHold);
         this.membership = new Membership(state, writes, flushes);
+        this.renewals = new Renewals(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);
     }
 
     boolean active() {
         return phase == Phase.ACTIVE;
+    }
+
+    /** Whether it needs no ticks. */
+    boolean quiescent() {
+        return quiescent;
+    }
+
+    /** Somebody needs promises, or what room the devices have now. */
+    void use() {
+        state.used();
+        probe();
+    }
+
+    /** Asks the mirrors once, if it is idle. */
+    void probe() {
+        quiescent = false;
+        if (active()) {
+            renewals.resume();
+        }
     }
 
     /** Whether it serves, and every required mirror keeps its promise now. */
@@ -186,11 +210,13 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** What a snapshot takes of the devices on which it must be. */
     SnapshotCosts snapshotCosts() {
+        use();
         return snapshotCosts;
     }
 
     /** Takes a snapshot now, which must be active; {@code reply} hears when all mirrors have it. */
     Position snapshot(SnapshotId id, Reply<Done> reply) {
+        use();
         state.hasSnapshots();
         return writes.snapshot(id, reply);
     }
@@ -231,6 +257,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** What the device of every member has room for. */
     long roomBytes() {
+        use();
         return state.required().stream().mapToLong(Peer::roomBytes).min().orElse(0);
     }
 
@@ -240,12 +267,18 @@ final class ExtentCoordinator implements Writes.Listener {
         reads.standAlone();
     }
 
+    /** Whether it may have changes that are not durable. */
+    boolean needsFlush() {
+        return !flushes.unconcerned();
+    }
+
     void flush(Reply<Done> reply) {
         whenActive(() -> flushes.submit(reply));
     }
 
     private void whenActive(Runnable request) {
         throttle.asked(state.now());
+        use();
         switch (phase) {
             case TAKING_OVER -> untilActive.add(request);
             case ACTIVE -> request.run();
@@ -278,6 +311,7 @@ final class ExtentCoordinator implements Writes.Listener {
             long accepted = refused.accepted();
             stepDown("mirror " + peer.mirror() + " is under another lease, epoch " + accepted);
         } else if (message.conn() == peer.conn()) {
+            quiescent = false;
             received(peer, message.reply());
             settle();
         }
@@ -399,7 +433,7 @@ final class ExtentCoordinator implements Writes.Listener {
         } else {
             peer.reset(state.now()); // fenced again should it be wanted after all
         }
-        ask(peer);
+        renewals.renew(peer);
     }
 
     /** A member's new session: it gets what it missed, unless it lost what it had. */
@@ -557,7 +591,7 @@ final class ExtentCoordinator implements Writes.Listener {
         switch (phase) {
             case TAKING_OVER -> {
                 takeover.advance();
-                askAll();
+                renewIf(!takeover.proposed());
             }
             case ACTIVE -> {
                 if (membership.allMustLeave()) {
@@ -566,12 +600,16 @@ final class ExtentCoordinator implements Writes.Listener {
                     return;
                 }
                 fenceAgain();
-                askAll();
+                if (writes.underWay() || reads.underWay() || flushes.underWay()) {
+                    state.used();
+                }
+                renewIf(needsPromises());
                 inheritance.ifPresent(Inheritance::advance);
                 reads.tick();
                 membership.removeIfDue();
                 eachResync(this::watch);
                 settle();
+                quiescent = renewals.atRest() && !resyncing();
             }
             case DOWN -> {}
         }
@@ -602,13 +640,18 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    private void askAll() {
-        state.peers().forEach(this::ask);
+    private boolean needsPromises() {
+        return state.inUse()
+                || !resyncs.isEmpty()
+                || inheritance.filter(Inheritance::listing).isPresent()
+                || membership.removalDue();
     }
 
-    private void ask(Peer peer) {
-        if (phase != Phase.DOWN && peer.ready() && peer.askDue(state.now(), state.timing)) {
-            state.ask(peer, phase == Phase.ACTIVE ? writes.committed() : 0);
+    private void renewIf(boolean needed) {
+        if (needed) {
+            renewals.renew();
+        } else {
+            renewals.lapse();
         }
     }
 

@@ -38,6 +38,9 @@ final class ExtentState {
     private boolean inherits;
     private long nextRequest = 1;
 
+    /** Until when it counts as in use. */
+    private long usedUntil;
+
     ExtentState(
             MirrorLabel label,
             long epoch,
@@ -52,6 +55,7 @@ final class ExtentState {
         this.policy = policy;
         this.timing = timing;
         this.port = port;
+        this.usedUntil = port.now();
         peers.forEach(peer -> this.peers.put(peer.mirror(), peer));
         updateRequired();
     }
@@ -71,6 +75,20 @@ final class ExtentState {
 
     long now() {
         return port.now();
+    }
+
+    /** Somebody waits for the extent. */
+    void used() {
+        usedUntil = now() + timing.idleAfter();
+    }
+
+    boolean inUse() {
+        return now() - usedUntil < 0;
+    }
+
+    /** How long a mirror may leave a question unanswered: longer if nobody waits for it. */
+    long patience() {
+        return inUse() ? timing.stallLimit() : Math.max(timing.stallLimit(), timing.slowLimit());
     }
 
     /** Whether the extent may have snapshots. */

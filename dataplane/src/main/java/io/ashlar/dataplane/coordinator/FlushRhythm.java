@@ -22,6 +22,11 @@ final class FlushRhythm {
         }
     }
 
+    /** Whether the last flush was asked for at this change. */
+    boolean knows(long seq) {
+        return seq == flushedSeq;
+    }
+
     /** Whether a flush is likely to follow this change. */
     boolean expects(long seq) {
         return repeated == STEADY && seq - flushedSeq == changes;

@@ -56,14 +56,29 @@ final class Flushes {
         long through = writes.lastSeq();
         rhythm.asked(through);
         Map.Entry<Long, Flush> newest = open.lastEntry();
-        boolean alone = promisesHold.getAsBoolean();
-        if (alone && through == durable) {
+        if (clean() && promisesHold.getAsBoolean()) {
             reply.done(Done.DONE);
-        } else if (alone && newest != null && newest.getValue().through() == through) {
+        } else if (newest != null
+                && newest.getValue().through() == through
+                && promisesHold.getAsBoolean()) {
             newest.getValue().replies().add(reply);
         } else {
             begin(List.of(reply));
         }
+    }
+
+    /** Whether every change is durable. */
+    private boolean clean() {
+        return durable == writes.lastSeq();
+    }
+
+    /** Whether a flush of the volume has nothing to do here, and nothing to learn. */
+    boolean unconcerned() {
+        return clean() && rhythm.knows(durable);
+    }
+
+    boolean underWay() {
+        return !open.isEmpty();
     }
 
     /** A change got its seq, and was sent. */

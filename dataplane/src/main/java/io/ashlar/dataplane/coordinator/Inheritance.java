@@ -46,9 +46,14 @@ final class Inheritance {
         this.own = new OwnBlocks(state.label.extentBlocks());
     }
 
+    /** Whether it waits for the members' lists. */
+    boolean listing() {
+        return !listed && !over;
+    }
+
     /** Asks the members for their lists, and waits for those that will still be members. */
     void advance() {
-        if (listed || over) {
+        if (!listing()) {
             return;
         }
         boolean all = true;

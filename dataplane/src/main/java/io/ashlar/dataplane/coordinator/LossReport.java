@@ -5,6 +5,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.function.Supplier;
 
 /**
  * When everybody knows that unflushed writes are gone (P5). A client whose connection broke with
@@ -42,7 +43,7 @@ final class LossReport {
     }
 
     /** Has it recorded, once it is due, until the rows say so. */
-    void tick(Collection<ExtentRow> rows, long epoch) {
+    void tick(Supplier<Collection<ExtentRow>> current, long epoch) {
         long now = port.now();
         if (!untold
                 || !told
@@ -51,6 +52,7 @@ final class LossReport {
             return;
         }
         recordedAt = now;
+        Collection<ExtentRow> rows = current.get();
         untold = rows.stream().anyMatch(ExtentRow::lossUntold);
         for (ExtentRow row : rows) {
             if (row.lossUntold()) {

@@ -96,7 +96,7 @@ final class Membership {
      * after the reason arose. What they had said before may be what the last of them said.
      */
     void removeIfDue() {
-        if (proposed != null || state.row().inSync().size() < 2) {
+        if (!mayRemove()) {
             return;
         }
         for (Peer peer : state.required()) {
@@ -118,6 +118,16 @@ final class Membership {
                 return;
             }
         }
+    }
+
+    private boolean mayRemove() {
+        return proposed == null && state.row().inSync().size() > 1;
+    }
+
+    /** Whether a member is to leave, for which the others' promises must hold. */
+    boolean removalDue() {
+        return mayRemove()
+                && state.required().stream().anyMatch(peer -> whyRemove(peer).isPresent());
     }
 
     /** A mirror has renewed its promise: a removal may have waited for it. */
@@ -167,12 +177,12 @@ final class Membership {
                             ? Optional.of(LeaveReason.UNREACHABLE)
                             : Optional.empty();
             case FENCING ->
-                    peer.inStateFor(now) > state.timing.stallLimit()
+                    peer.inStateFor(now) > state.patience()
                             ? Optional.of(LeaveReason.SILENT)
                             : Optional.empty();
             case FAILED -> Optional.of(LeaveReason.REFUSES);
             case READY -> {
-                if (peer.silentFor(now) > state.timing.stallLimit()) {
+                if (peer.silentFor(now) > state.patience()) {
                     yield Optional.of(LeaveReason.SILENT);
                 }
                 if (slow(peer, now)) {

@@ -27,6 +27,8 @@ final class Peer {
 
     private record Ask(long id, long queuedAt) {}
 
+    private static final long LONG_AGO = Long.MAX_VALUE / 2;
+
     private final LocationRow location;
 
     /** Whether the mirror is on the coordinator's own server. */
@@ -82,6 +84,9 @@ final class Peer {
 
     /** What its device last said that it has room for; unbounded before. */
     private long roomBytes = Long.MAX_VALUE;
+
+    /** Whether that was said before the extent fell idle: others may have filled the device. */
+    private boolean roomOutdated;
 
     /** Bytes of that room which unacknowledged changes take; exact only while room is scarce. */
     private long onItsWay;
@@ -164,7 +169,7 @@ final class Peer {
         acked = last.seq();
         suspect = answer.suspect();
         stale = answer.stale();
-        roomBytes = answer.roomBytes();
+        toldRoom(answer.roomBytes());
     }
 
     void failed(long now) {
@@ -176,7 +181,7 @@ final class Peer {
         stateSince = now;
         asks.clear();
         heard = false;
-        askedAt = now - Long.MAX_VALUE / 2;
+        askedAt = now - LONG_AGO;
         reading = 0;
     }
 
@@ -209,7 +214,29 @@ final class Peer {
 
     void written(long through, long room) {
         acked = Math.max(acked, through);
-        roomBytes = room;
+        toldRoom(room);
+    }
+
+    private void toldRoom(long bytes) {
+        roomBytes = bytes;
+        roomOutdated = false;
+    }
+
+    boolean roomOutdated() {
+        return roomOutdated;
+    }
+
+    /** Its promise is not renewed for now; whoever needs the mirror again asks at once. */
+    void lapse(long now) {
+        roomOutdated = true;
+        if (asks.isEmpty()) {
+            askedAt = now - LONG_AGO;
+        }
+    }
+
+    /** Whether an {@code Ask} is unanswered. */
+    boolean asked() {
+        return !asks.isEmpty();
     }
 
     /** A resync start set the mirror's position. */
@@ -231,9 +258,9 @@ final class Peer {
         onItsWay = bytes;
     }
 
-    /** Whether it is time to renew the promise. */
+    /** Whether it is time to renew the promise. A mirror that is behind is not asked as often. */
     boolean askDue(long now, Timing timing) {
-        return now - askedAt >= timing.askEvery();
+        return now - askedAt >= (asked() ? timing.term() : timing.askEvery());
     }
 
     /** A promise is being asked for; the answer counts from now. */
@@ -244,7 +271,7 @@ final class Peer {
     }
 
     void promised(MirrorReply.Promised answer, Timing timing) {
-        roomBytes = answer.roomBytes();
+        toldRoom(answer.roomBytes());
         while (!asks.isEmpty() && asks.peek().id() <= answer.id()) {
             Ask ask = asks.remove();
             if (ask.id() == answer.id()) {

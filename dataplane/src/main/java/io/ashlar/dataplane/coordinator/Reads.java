@@ -72,6 +72,11 @@ final class Reads {
         advance();
     }
 
+    /** Whether any read is unanswered. */
+    boolean underWay() {
+        return !sent.isEmpty() || !waiting.isEmpty() || !inheriting.isEmpty();
+    }
+
     void submit(PendingRead read) {
         advance(read);
     }

@@ -477,7 +477,7 @@ final class Resync {
     }
 
     private boolean silent(long now) {
-        return target.silentFor(now) > state.timing.stallLimit();
+        return target.silentFor(now) > state.patience();
     }
 
     void received(MirrorReply.Ready reply) {

@@ -18,7 +18,7 @@ final class SpaceCheck {
     enum Verdict {
         /** It may go. */
         THERE,
-        /** Only what is on its way stands against it: when that has arrived, it is known. */
+        /** It is known with the mirror's next answer. */
         NOT_YET,
         /** There is none. */
         NONE
@@ -65,6 +65,9 @@ final class SpaceCheck {
 
     /** For a change that must reach this mirror. */
     static Verdict verdict(Peer peer, long cost) {
+        if (cost > 0 && peer.roomOutdated()) {
+            return Verdict.NOT_YET;
+        }
         if (cost == 0 || !scarce(peer)) {
             return Verdict.THERE;
         }

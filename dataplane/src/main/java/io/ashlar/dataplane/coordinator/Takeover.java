@@ -66,6 +66,11 @@ final class Takeover {
         return end;
     }
 
+    /** Whether it only waits for the metadata group. */
+    boolean proposed() {
+        return phase == Phase.ACTIVATING;
+    }
+
     /** Sends what can be sent, decides what can be decided. */
     void advance() {
         for (Peer peer : state.peers()) {

@@ -26,6 +26,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -59,6 +60,7 @@ public final class VolumeCoordinator {
     private final Set<ServerId> servers = new LinkedHashSet<>();
     private final Set<ServerId> linked = new LinkedHashSet<>();
     private final ServerId self;
+    private final Timing timing;
     private final long epoch;
     private final long connsAbove;
     private final long sizeBytes;
@@ -67,6 +69,11 @@ public final class VolumeCoordinator {
     private final List<Runnable> unconfirmed = new ArrayList<>();
     private boolean serving;
     private boolean resigned;
+
+    /** The extent that was last asked on behalf of all. */
+    private int turn;
+
+    private long probedAt;
 
     /**
      * Begins the takeover.
@@ -88,6 +95,8 @@ public final class VolumeCoordinator {
             Optional<BlockSource> origin) {
         this.epoch = epoch;
         this.port = port;
+        this.timing = timing;
+        this.probedAt = port.now();
         this.losses = new LossReport(port);
         VolumeRow volume = view.volume();
         connsAbove = SessionNumber.before(volume.lease().holder());
@@ -236,7 +245,7 @@ public final class VolumeCoordinator {
         extents.forEach(ExtentCoordinator::standsAlone);
     }
 
-    /** Waits for every extent (P4, H18). */
+    /** Covers every extent (P4, H18). */
     public void flush(Reply<Done> reply) {
         flushExtents(
                 Reply.then(
@@ -247,10 +256,23 @@ public final class VolumeCoordinator {
                         reply));
     }
 
-    /** The same for whom no client asked: nobody is told of a loss by it (P5). */
+    /**
+     * The same for whom no client asked: nobody is told of a loss by it (P5). Extents with nothing
+     * to flush stay idle. One takes part in any case, for the reason of {@link #confirm}.
+     */
     private void flushExtents(Reply<Done> reply) {
-        Together<Done> all = new Together<>(extents.size(), Done.DONE, reply);
-        extents.forEach(extent -> extent.flush(all.part()));
+        List<ExtentCoordinator> dirty = new ArrayList<>();
+        for (ExtentCoordinator extent : extents) {
+            if (extent.needsFlush()) {
+                dirty.add(extent);
+            }
+        }
+        flushAll(dirty.isEmpty() ? extents.subList(0, 1) : dirty, reply);
+    }
+
+    private static void flushAll(Collection<ExtentCoordinator> some, Reply<Done> reply) {
+        Together<Done> all = new Together<>(some.size(), Done.DONE, reply);
+        some.forEach(extent -> extent.flush(all.part()));
     }
 
     /**
@@ -264,13 +286,21 @@ public final class VolumeCoordinator {
     }
 
     private void confirmIfCertain() {
-        if (!unconfirmed.isEmpty()
-                && !resigned
-                && extents.stream().anyMatch(ExtentCoordinator::promised)) {
+        if (unconfirmed.isEmpty() || resigned) {
+            return;
+        }
+        if (extents.stream().anyMatch(ExtentCoordinator::promised)) {
             List<Runnable> certain = List.copyOf(unconfirmed);
             unconfirmed.clear();
             certain.forEach(Runnable::run);
+        } else {
+            nextInTurn().use(); // the mirrors of some may be gone
         }
+    }
+
+    private ExtentCoordinator nextInTurn() {
+        turn = (turn + 1) % extents.size();
+        return extents.get(turn);
     }
 
     private Reply<Done> thenFlush(List<Layout.Piece> pieces, Reply<Done> reply) {
@@ -278,8 +308,7 @@ public final class VolumeCoordinator {
                 _ -> {
                     Set<ExtentCoordinator> touched = new LinkedHashSet<>();
                     pieces.forEach(piece -> touched.add(extent(piece)));
-                    Together<Done> all = new Together<>(touched.size(), Done.DONE, reply);
-                    touched.forEach(extent -> extent.flush(all.part()));
+                    flushAll(touched, reply);
                 },
                 reply);
     }
@@ -306,6 +335,9 @@ public final class VolumeCoordinator {
         if (extent != null) {
             extent.received(message);
             serveIfReady();
+            if (!unconfirmed.isEmpty() && extent.promised()) {
+                confirmIfCertain();
+            }
         }
     }
 
@@ -375,10 +407,18 @@ public final class VolumeCoordinator {
 
     /** Time has passed; to be called every 25 ms or so. */
     public void tick() {
-        extents.forEach(ExtentCoordinator::tick);
+        for (ExtentCoordinator extent : extents) {
+            if (!extent.quiescent()) {
+                extent.tick();
+            }
+        }
+        if (port.now() - probedAt >= timing.probeEvery()) {
+            probedAt = port.now();
+            nextInTurn().probe(); // mirrors that are dropped do not say so unasked
+        }
         confirmIfCertain();
         if (serving && !resigned) {
-            losses.tick(rows(), epoch);
+            losses.tick(this::rows, epoch);
             snapshots.take();
         }
     }
@@ -434,7 +474,12 @@ public final class VolumeCoordinator {
 
     /** Whether a mirror is being brought back. */
     public boolean resyncing() {
-        return extents.stream().anyMatch(ExtentCoordinator::resyncing);
+        for (ExtentCoordinator extent : extents) {
+            if (!extent.quiescent() && extent.resyncing()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

@@ -91,6 +91,11 @@ final class Writes {
         return committed;
     }
 
+    /** Whether any change is unanswered. */
+    boolean underWay() {
+        return !open.isEmpty() || !queued.isEmpty();
+    }
+
     Iterable<OpenWrite> open() {
         return open;
     }

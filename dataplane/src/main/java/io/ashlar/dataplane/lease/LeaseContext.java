@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -42,9 +43,17 @@ record LeaseContext(
         Future<?> _ = port.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Takes an answer on any thread, and brings it to the loop. */
+    /** Takes an answer on any thread, and brings it to the loop unless that has ended. */
     <T> Consumer<T> onLoop(Consumer<T> then) {
-        return answer -> port.loop().execute(() -> then.accept(answer));
+        return answer -> {
+            try {
+                port.loop().execute(() -> then.accept(answer));
+            } catch (RejectedExecutionException e) {
+                if (!port.loop().isShuttingDown()) {
+                    throw e;
+                }
+            }
+        };
     }
 
     /** Gives the lease of an epoch back. */

@@ -12,8 +12,9 @@ import java.time.Duration;
  * @param linkGrace how long a broken link may take to come back before the mirror counts as gone
  * @param slowLimit how long a write or flush may stay unanswered by a mirror that answers {@code
  *     Ask}
+ * @param idleAfter how long after its last request an extent renews its promises
  */
-public record Timing(long term, long stallLimit, long linkGrace, long slowLimit) {
+public record Timing(long term, long stallLimit, long linkGrace, long slowLimit, long idleAfter) {
 
     /** The bound on the drift of two clocks' rates: rho = 1 / DRIFT. */
     private static final long DRIFT = 100;
@@ -29,16 +30,25 @@ public record Timing(long term, long stallLimit, long linkGrace, long slowLimit)
                     Duration.ofMillis(150),
                     Duration.ofSeconds(5));
 
-    /** From durations. */
+    /** From durations; an extent is idle after two terms. */
     public static Timing of(
             Duration term, Duration stallLimit, Duration linkGrace, Duration slowLimit) {
         return new Timing(
-                term.toNanos(), stallLimit.toNanos(), linkGrace.toNanos(), slowLimit.toNanos());
+                term.toNanos(),
+                stallLimit.toNanos(),
+                linkGrace.toNanos(),
+                slowLimit.toNanos(),
+                2 * term.toNanos());
     }
 
     /** How often a coordinator renews a promise: T/4. */
     public long askEvery() {
         return term / 4;
+    }
+
+    /** How often an idle volume asks the mirrors of one extent whether they are still its own. */
+    public long probeEvery() {
+        return 4 * term;
     }
 
     /** How long a mirror keeps a promise of {@code granted}: T(1 + rho). */

@@ -57,7 +57,10 @@ final class Stage implements CoordinatorPort {
     private final Map<MirrorId, Long> lasts = new HashMap<>();
     private final List<Command.MemberChange> proposals = new ArrayList<>();
     private final List<Command> told = new ArrayList<>();
-    private final Set<MirrorId> gone = new HashSet<>();
+
+    /** Who does not answer, and what it would have said. */
+    private final Map<MirrorId, ArrayDeque<Runnable>> gone = new HashMap<>();
+
     private final Set<MirrorId> writing = new HashSet<>();
     private final List<Note> notes = new ArrayList<>();
     private final Map<MirrorId, ToMirror> newest = new HashMap<>();
@@ -66,6 +69,7 @@ final class Stage implements CoordinatorPort {
     private final VolumeCoordinator coordinator;
     private final VolumeRow volume;
     private ExtentRow row;
+    private int asks;
     private Optional<String> resigned = Optional.empty();
     private long now;
 
@@ -164,6 +168,7 @@ final class Stage implements CoordinatorPort {
                         origin);
         reached.forEach(mirror -> coordinator.link(serverOf(mirror), true));
         coordinator.tick();
+        coordinator.confirm(() -> {}); // as a client does that attaches
         pass(0);
     }
 
@@ -237,12 +242,12 @@ final class Stage implements CoordinatorPort {
 
     /** A mirror's server dies, and nobody knows yet. */
     void dies(MirrorId mirror) {
-        gone.add(mirror);
+        gone.put(mirror, new ArrayDeque<>());
     }
 
     /** It was only slow. */
     void lives(MirrorId mirror) {
-        gone.remove(mirror);
+        answers.addAll(gone.remove(mirror));
     }
 
     /** A mirror writes what it is sent from now on, and says so. */
@@ -381,6 +386,13 @@ final class Stage implements CoordinatorPort {
                 .toList();
     }
 
+    /** How many promises were asked for since the last call. */
+    int asks() {
+        int count = asks;
+        asks = 0;
+        return count;
+    }
+
     /** What the metadata group was asked to change, in order. */
     List<Command.MemberChange> proposals() {
         return proposals;
@@ -418,10 +430,10 @@ final class Stage implements CoordinatorPort {
                                         last, false, new BlockSet(), 0, room(mirror))));
             }
             case MirrorRequest.Ask ask -> {
-                if (!gone.contains(mirror)) {
-                    answers.add(
-                            () -> reply(mirror, new MirrorReply.Promised(ask.id(), room(mirror))));
-                }
+                asks++;
+                Runnable answer =
+                        () -> reply(mirror, new MirrorReply.Promised(ask.id(), room(mirror)));
+                gone.getOrDefault(mirror, answers).add(answer);
             }
             default -> {
                 sentTo(mirror).add(message.request());

@@ -77,7 +77,10 @@ final class Lane {
         }
         thinking = true;
         long pause = world.workload(client.volume()).pause(chance);
-        world.agenda().after(world.allIsWell() ? LEISURE * pause : pause, this::next);
+        world.agenda()
+                .after(
+                        world.allIsWell() ? LEISURE * pause : pause,
+                        () -> world.lull().outside(this::next));
     }
 
     private void next() {

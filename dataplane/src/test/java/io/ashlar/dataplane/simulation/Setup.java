@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param repairAfter when the mirrors of a server that is gone are made elsewhere
  * @param faultsFor how long faults happen, in nanoseconds
  * @param clones whether volumes begin with what an origin has, which they copy sooner or later
+ * @param idleAfter how soon an extent lets its promises run out, in nanoseconds
  */
 record Setup(
         int servers,
@@ -33,7 +34,8 @@ record Setup(
         Duration slowLimit,
         Duration repairAfter,
         long faultsFor,
-        boolean clones) {
+        boolean clones,
+        long idleAfter) {
 
     static Setup draw(Chance chance) {
         int servers = (int) chance.between(2, 5);
@@ -52,7 +54,8 @@ record Setup(
                 Duration.ofMillis(chance.between(600, 5000)),
                 Duration.ofMillis(chance.between(500, 6000)),
                 chance.between(Nanos.seconds(4), Nanos.seconds(14)),
-                chance.oneIn(4));
+                chance.oneIn(4),
+                chance.oneIn(2) ? Timing.DEFAULT.idleAfter() : Nanos.millis(chance.between(1, 60)));
     }
 
     /** Units of each volume. */
@@ -70,6 +73,11 @@ record Setup(
 
     Timing timing() {
         Timing usual = Timing.DEFAULT;
-        return new Timing(usual.term(), usual.stallLimit(), usual.linkGrace(), slowLimit.toNanos());
+        return new Timing(
+                usual.term(),
+                usual.stallLimit(),
+                usual.linkGrace(),
+                slowLimit.toNanos(),
+                idleAfter);
     }
 }

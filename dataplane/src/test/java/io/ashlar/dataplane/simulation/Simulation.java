@@ -94,6 +94,10 @@ final class Simulation {
             agenda.runUntil(world.setup().faultsFor());
             nemesis.relent();
             recover();
+            if (world.lull().lasts()) {
+                world.lull().end();
+                recover(); // some faults show only when somebody asks
+            }
             world.snapshotter().stop();
             surviveWithoutMetadata();
             surviveFullDevices();
@@ -119,6 +123,7 @@ final class Simulation {
         world.servers().forEach(Server::start);
         world.clients().forEach(Client::connect);
         nemesis.begin();
+        world.lull().plan(world.chance().split(), world.setup().faultsFor());
         world.snapshotter().begin();
         sample();
     }

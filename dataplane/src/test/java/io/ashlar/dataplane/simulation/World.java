@@ -30,6 +30,7 @@ final class World {
     static final ClusterId CLUSTER = new ClusterId(new UUID(7, 7));
 
     private final Agenda agenda = new Agenda();
+    private final Lull lull = new Lull(agenda);
     private final Trace trace;
     private final History history = new History();
     private final long seed;
@@ -124,6 +125,10 @@ final class World {
         extents.addAll(volume.extents());
         locations.putAll(view.locations());
         workloads.put(volume, new Workload(volume, chance.split()));
+    }
+
+    Lull lull() {
+        return lull;
     }
 
     Agenda agenda() {

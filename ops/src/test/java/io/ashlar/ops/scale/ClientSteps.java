@@ -114,6 +114,15 @@ final class ClientSteps {
         tellFailures();
     }
 
+    /** The killed server starts again. */
+    void back() {
+        processes.control("restart", "server-1");
+        group.overstateDevices();
+        System.out.printf(
+                "  in sync again after %.1f s%n",
+                processes.measure(() -> Timing.until(() -> group.status().volumesDegraded() == 0)));
+    }
+
     /** Each client reads and writes every two seconds meanwhile. */
     void drain() {
         ServerId server = new ServerId("server-2");
@@ -169,11 +178,7 @@ final class ClientSteps {
             client.write(0, block, 0, BLOCK);
             System.out.printf("  taken over %.2f s after a kill%n", Timing.since(began));
         }
-        processes.control("restart", "server-1");
-        group.overstateDevices();
-        System.out.printf(
-                "  in sync again after %.2f s%n",
-                Timing.seconds(() -> Timing.until(() -> group.status().volumesDegraded() == 0)));
+        back();
         System.out.printf(
                 "  deleted in %.2f s%n",
                 Timing.seconds(() -> group.client().submit(new Command.DeleteVolume(name, true))));

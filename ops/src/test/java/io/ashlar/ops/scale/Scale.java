@@ -29,6 +29,7 @@ public final class Scale {
                     case "sessions" -> group.sessions(number(words, 1, 1000), number(words, 2, 20));
                     case "attach" -> clients.attach(number(words, 1, 1000), number(words, 2, 1));
                     case "kill" -> clients.kill();
+                    case "back" -> clients.back();
                     case "drain" -> clients.drain();
                     case "thin" -> clients.thin(number(words, 1, 10 << 10));
                     default -> throw new IllegalArgumentException("no such step: " + step);
