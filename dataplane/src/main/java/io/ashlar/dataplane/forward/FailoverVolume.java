@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -56,8 +57,11 @@ public final class FailoverVolume implements AttachedVolume {
     /** The latest; its epoch never goes back. */
     private Route route;
 
-    /** Whether that route is lost, so that requests only queue. */
+    /** Whether that route is lost. */
     private boolean lost;
+
+    /** Whether requests only queue: from a loss until they are asked again. */
+    private boolean queueing;
 
     /** Whether the attachment has ended, for good. */
     private boolean over;
@@ -79,6 +83,7 @@ public final class FailoverVolume implements AttachedVolume {
 
     private Runnable onLost = () -> {};
     private Runnable look = () -> {};
+    private Consumer<Runnable> gate = Runnable::run;
     private LongConsumer onRest = nanos -> {};
 
     /**
@@ -174,6 +179,11 @@ public final class FailoverVolume implements AttachedVolume {
     }
 
     @Override
+    public void onResend(Consumer<Runnable> action) {
+        gate = action;
+    }
+
+    @Override
     public void onRest(LongConsumer action) {
         onRest = action;
     }
@@ -184,7 +194,7 @@ public final class FailoverVolume implements AttachedVolume {
             return;
         }
         PendingRequests.Request<T> request = pending.add(operation, reply, change);
-        if (!lost) {
+        if (!queueing) {
             request.ask(route.volume());
         }
     }
@@ -204,6 +214,7 @@ public final class FailoverVolume implements AttachedVolume {
             return;
         }
         lost = true;
+        queueing = true;
         hadUnflushed |= unflushedWrites.outstanding();
         if (leaving) {
             giveUp();
@@ -261,9 +272,20 @@ public final class FailoverVolume implements AttachedVolume {
         info = next.volume().info(); // the volume may have grown
         lost = false;
         if (pending.isEmpty()) {
+            queueing = false;
             answered(false);
+            follow(next);
+        } else {
+            follow(next);
+            gate.accept(() -> askAgain(next));
         }
-        follow(next);
+    }
+
+    private void askAgain(Route next) {
+        if (over || lost || !route.equals(next)) {
+            return;
+        }
+        queueing = false;
         Queue<PendingRequests.Request<?>> again = new ArrayDeque<>(pending.inOrder());
         while (!again.isEmpty() && route.equals(next) && !lost) {
             again.remove().ask(next.volume());
@@ -310,9 +332,9 @@ public final class FailoverVolume implements AttachedVolume {
     @Override
     public void detach() {
         if (!over) {
-            boolean routeless = lost;
+            boolean unasked = queueing;
             end();
-            if (routeless) {
+            if (unasked) {
                 pending.abandon();
             }
         }

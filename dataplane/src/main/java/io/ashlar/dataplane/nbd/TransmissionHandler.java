@@ -52,6 +52,10 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private final Runnable onWaking = this::wake;
     private Optional<Future<?>> looking = Optional.empty();
     private Optional<LastWords> unheard = Optional.empty();
+
+    /** What waits for the probe. */
+    private Optional<Runnable> resend = Optional.empty();
+
     private boolean heardAll;
     private boolean detached;
     private boolean inRead;
@@ -114,6 +118,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         clients.attached(client.address());
         volume.onLost(() -> drop("volume '" + volume.info().name() + "' is served elsewhere"));
         volume.onRollCall(this::leaveIfClosed);
+        volume.onResend(this::resendIfPresent);
         volume.onRest(this::rest);
         wakefulness.onWaking(onWaking);
         looking =
@@ -172,9 +177,6 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             transmission.hold();
         } else {
             probe.doubt();
-            if (transmission.busy()) {
-                probe.ask(); // before what is under way is asked of another holder
-            }
         }
     }
 
@@ -182,6 +184,14 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     public boolean present() {
         probe.ask();
         return probe.sure();
+    }
+
+    private void resendIfPresent(Runnable step) {
+        resend = Optional.of(step);
+        if (present()) {
+            resend = Optional.empty();
+            step.run();
+        }
     }
 
     private void beginReply() {
@@ -195,6 +205,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         } else if (contact.broken()) {
             leave("the client has left before its answers");
         } else {
+            resend.ifPresent(this::resendIfPresent);
             pump();
         }
     }

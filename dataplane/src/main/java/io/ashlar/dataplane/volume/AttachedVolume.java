@@ -3,6 +3,7 @@ package io.ashlar.dataplane.volume;
 import io.ashlar.common.error.ErrorCode;
 import io.netty.channel.EventLoop;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -72,6 +73,12 @@ public interface AttachedVolume {
      * of what the client had sent is asked for.
      */
     default void onRollCall(Runnable look) {}
+
+    /**
+     * Hands {@code gate} each step that asks for the client's requests again. The gate runs it, on
+     * the loop, once it knows that the client still waits for them.
+     */
+    default void onResend(Consumer<Runnable> gate) {}
 
     /**
      * Calls {@code action}, on the loop, whenever the volume is at its limit, with how many

@@ -164,6 +164,21 @@ class FailoverVolumeTest {
         assertTrue(write.failure.isPresent());
     }
 
+    @Test
+    void nothingIsAskedUntilItIsKnownThatTheClientIsThere() {
+        List<Runnable> gate = new ArrayList<>();
+        volume.onResend(gate::add);
+        written(volume, 1);
+        first.lose();
+        ManualVolume second = manual();
+        find(route(second, 5, 0));
+        flushed(volume);
+        assertEquals(List.of(), second.executed);
+
+        gate.getFirst().run();
+        assertEquals(List.of("write", "flush"), second.executed);
+    }
+
     /** It may have gone elsewhere, asked again there, and written something newer. */
     @Test
     void nothingIsAskedAgainForAClientThatSendsNoMore() {
