@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a server does again and again, each chore on a virtual thread of its own. */
+/**
+ * What a server does again and again, each chore on a thread of its own. On a virtual one a
+ * heartbeat would queue behind the questions of a thousand clients.
+ */
 final class Chores implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Chores.class);
@@ -31,7 +34,8 @@ final class Chores implements AutoCloseable {
     Runnable every(Duration period, String name, Runnable chore) {
         Semaphore due = new Semaphore(0);
         threads.add(
-                Thread.ofVirtual()
+                Thread.ofPlatform()
+                        .daemon()
                         .name(name)
                         .start(() -> {
                             do {

@@ -31,6 +31,7 @@ final class Links {
 
     /** Whether the link is up; it is dialled if it was never wanted before. */
     boolean want(ServerId server) {
+        shard.wake();
         Line line = lines.get(server);
         if (line == null) {
             line = new Line(server);

@@ -25,14 +25,11 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class Shard implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
-    private static final long TICK_MILLIS = 25;
 
     private final EventLoop loop;
     private final Local local;
@@ -55,9 +51,7 @@ public final class Shard implements AutoCloseable {
     private Optional<Placements> beside = Optional.empty();
     private final ControlPlane control;
 
-    private final LoopDelay delay =
-            new LoopDelay(TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS), System.nanoTime());
-    private @Nullable ScheduledFuture<?> ticking;
+    private final Ticker ticker;
 
     /**
      * An idle shard.
@@ -78,6 +72,7 @@ public final class Shard implements AutoCloseable {
         this.loop = loop;
         this.local = local;
         this.control = control;
+        this.ticker = new Ticker(loop, this::tick);
         this.mirrors = new MirrorHost(this, local, devices);
         this.links = new Links(this, index, peers);
         this.leases = new Leases(local, new Port(), control, new LeaseLog(notes));
@@ -93,9 +88,12 @@ public final class Shard implements AutoCloseable {
 
     /** Begins to tick. */
     public void start() {
-        ticking =
-                loop.scheduleWithFixedDelay( // a pause is not made up for
-                        this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        execute(ticker::start);
+    }
+
+    /** Something has begun that needs ticks. */
+    void wake() {
+        ticker.wake();
     }
 
     /** Its loop. */
@@ -243,12 +241,12 @@ public final class Shard implements AutoCloseable {
 
     /** How late this loop is; from any thread. */
     public LoopReading delay() {
-        return delay.reading(System.nanoTime());
+        return ticker.reading();
     }
 
-    private void tick() {
-        delay.tick(System.nanoTime());
-        for (ServedEpoch epoch : leases.epochs()) {
+    private boolean tick() {
+        List<ServedEpoch> epochs = leases.epochs();
+        for (ServedEpoch epoch : epochs) {
             try {
                 epoch.tick();
             } catch (RuntimeException | OutOfMemoryError e) {
@@ -258,6 +256,7 @@ public final class Shard implements AutoCloseable {
         }
         readers.tick();
         snapshots.tick();
+        return !epochs.isEmpty() || readers.any();
     }
 
     /** The host of a volume, made if there is none yet. */
@@ -270,6 +269,7 @@ public final class Shard implements AutoCloseable {
      * this very server over a task, else over the link.
      */
     void send(ServerId server, ToMirror message) {
+        wake();
         if (server.equals(local.server())) {
             Shard there = beside.flatMap(all -> all.of(message)).orElse(this);
             ReplyPath back = new ReplyPath.Here(this);
@@ -310,9 +310,7 @@ public final class Shard implements AutoCloseable {
     /** Steps down from every volume, so that others need not wait, and lets the links go. */
     @Override
     public void close() {
-        if (ticking != null) {
-            ticking.cancel(false);
-        }
+        ticker.stop();
         leases.epochs().forEach(epoch -> epoch.stepDown("the server stops"));
         links.close();
     }

@@ -52,6 +52,10 @@ final class SnapshotReaders {
         List.copyOf(readers.values()).forEach(reader -> reader.linked(server, up));
     }
 
+    boolean any() {
+        return !readers.isEmpty();
+    }
+
     void tick() {
         List.copyOf(readers.values()).forEach(SnapshotReader::tick);
     }
