@@ -55,7 +55,8 @@ final class BlockLocks {
         }
     }
 
-    private boolean idle() {
+    /** Whether every change has gone on to its extent. */
+    boolean idle() {
         return held.isEmpty() && waiting.isEmpty();
     }
 

@@ -218,7 +218,13 @@ public final class ByteAccess {
 
     /** Which runs of a range hold data, from its start, perhaps not to its end. */
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
-        AllocationSurvey.begin(this::survey, offset, length, reply);
+        long first = offset >>> Blocks.SHIFT;
+        long end = Blocks.covering(offset + length);
+        if (locks.idle() && volume.blank(first, end - first)) {
+            volume.confirm(() -> reply.done(List.of(new Allocation(length, Allocation.Kind.HOLE))));
+        } else {
+            AllocationSurvey.begin(this::survey, offset, length, reply);
+        }
     }
 
     private void survey(long first, int count, Reply<byte[]> reply) {

@@ -242,6 +242,15 @@ final class ExtentCoordinator implements Writes.Listener {
         whenActive(() -> reads.submit(PendingRead.ofKinds(range, reply)));
     }
 
+    /** Whether it is all holes. After a loss, a mirror may hold blocks that no seq tells of. */
+    boolean blank() {
+        return active()
+                && writes.lastSeq() == 0
+                && !writes.underWay()
+                && !state.inherits()
+                && state.row().lossyActivations() == 0;
+    }
+
     /** Which blocks of a range the extent has from its origin, counted from the first. */
     BitSet inherited(BlockRange range) {
         return inheritance

@@ -186,6 +186,12 @@ public final class VolumeCoordinator {
         }
     }
 
+    /** Whether these blocks lie in extents that were never changed, as far as is known here. */
+    boolean blank(long first, long count) {
+        return layout.cut(first, count, Integer.MAX_VALUE).stream()
+                .allMatch(piece -> extent(piece).blank());
+    }
+
     /** The kinds of {@code count} blocks of the volume, as {@code PageImage} names them. */
     public void survey(long first, int count, Reply<byte[]> reply) {
         Gathering.kinds(
@@ -258,7 +264,8 @@ public final class VolumeCoordinator {
 
     /**
      * The same for whom no client asked: nobody is told of a loss by it (P5). Extents with nothing
-     * to flush stay idle. One takes part in any case, for the reason of {@link #confirm}.
+     * to flush stay idle. A later coordinator may have more to flush: any one extent rules that
+     * out.
      */
     private void flushExtents(Reply<Done> reply) {
         List<ExtentCoordinator> dirty = new ArrayList<>();
@@ -267,7 +274,11 @@ public final class VolumeCoordinator {
                 dirty.add(extent);
             }
         }
-        flushAll(dirty.isEmpty() ? extents.subList(0, 1) : dirty, reply);
+        if (dirty.isEmpty()) {
+            confirm(() -> reply.done(Done.DONE));
+        } else {
+            flushAll(dirty, reply);
+        }
     }
 
     private static void flushAll(Collection<ExtentCoordinator> some, Reply<Done> reply) {

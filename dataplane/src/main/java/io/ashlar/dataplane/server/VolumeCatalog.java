@@ -17,7 +17,10 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.VolumePages;
 import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -233,15 +236,29 @@ final class VolumeCatalog implements VolumeDirectory {
             if (shard.reaches(view.volume().id())) {
                 shard.attach(view, publication(name), reply); // needs no takeover, so no turn
             } else {
-                // One large volume leaves places for others.
-                int weight = Math.min(EXTENTS_AT_ONCE / 2, LEASE_WEIGHT + view.extents().size());
                 attaching.add(
-                        weight,
+                        weight(view),
                         reply,
                         inTurn ->
                                 shard.execute(() -> shard.attach(view, publication(name), inTurn)));
             }
         });
+    }
+
+    /**
+     * A living holder has taken the extents over, or is at it. Large volumes leave others a place.
+     */
+    private static int weight(VolumeView view) {
+        boolean held =
+                view.volume().lease().holder().filter(holder -> isAlive(view, holder)).isPresent();
+        return LEASE_WEIGHT + (held ? 0 : Math.min(EXTENTS_AT_ONCE / 4, view.extents().size()));
+    }
+
+    private static boolean isAlive(VolumeView view, Holder holder) {
+        ServerRow server = view.servers().get(holder.server());
+        return server != null
+                && server.state() == ServerState.ALIVE
+                && server.nonce() == holder.nonce();
     }
 
     /**

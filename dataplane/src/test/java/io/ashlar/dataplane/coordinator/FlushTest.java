@@ -52,8 +52,9 @@ final class FlushTest {
         stage.freeze(1000);
         Stage.Outcome flush = stage.flush();
         assertEquals("open", flush.toString());
-        synced();
+        stage.pass(0);
         assertEquals("done", flush.toString());
+        assertEquals(List.of(), stage.taken(A), "for its promise, which needs no disk");
     }
 
     private void written(long seq) {

@@ -69,9 +69,9 @@ final class IdleExtentTest {
         stage.pass(3000);
         assertEquals(List.of(), stage.proposals());
 
-        stage.writes(A);
-        Stage.Outcome write = stage.write(0, 1);
-        stage.pass(100);
-        assertEquals("done", write.toString());
+        stage.write(0, 1);
+        stage.pass(50);
+        assertInstanceOf(Command.RemoveMember.class, stage.proposals().getFirst());
+        assertEquals(List.of(0L), stage.writesTo(A));
     }
 }
