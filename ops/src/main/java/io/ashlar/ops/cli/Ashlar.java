@@ -70,7 +70,8 @@ public final class Ashlar {
                                             group, RaftMetadataClient.DEFAULT_LIMIT, tls),
                             environment(),
                             new PrintWriter(output, true, StandardCharsets.UTF_8),
-                            err);
+                            err,
+                            args);
             int code = execute(ashlar, args);
             ashlar.getOut().flush();
             output.loss().ifPresent(why -> err.println("ashlar: cannot print the result: " + why));
@@ -121,39 +122,21 @@ public final class Ashlar {
      * @param environment the environment variables
      * @param out where results go
      * @param err where errors go
+     * @param arguments that it will be run with; without any it has all commands
      */
     static CommandLine commandLine(
             Session.Connector connector,
             Map<String, String> environment,
             PrintWriter out,
-            PrintWriter err) {
+            PrintWriter err,
+            String... arguments) {
         Session session = new Session(connector, out);
         session.group(environment.getOrDefault(GROUP_VARIABLE, ""));
         Optional.ofNullable(environment.get(TLS_VARIABLE)).map(Path::of).ifPresent(session::tls);
         Failures failures = new Failures(session);
         CommandLine ashlar = new CommandLine(new Ashlar(session));
-        ashlar.addSubcommand(new VolumeCommands(session, err))
-                .addSubcommand(new SnapshotCommands(session, Confirmation.onTerminal()))
-                .addSubcommand(new BackupCommands(session, err))
-                .addSubcommand(new BenchCommand(session, err))
-                .addSubcommand(new AttachCommand(session))
-                .addSubcommand(new DetachCommand(session))
-                .addSubcommand(new ServerCommand(session))
-                .addSubcommand(new StatusCommand(session))
-                .addSubcommand(new ExplainCommand(session))
-                .addSubcommand(new DoctorCommand(session))
-                .addSubcommand(new EventsCommand(session))
-                .addSubcommand(new TopCommand(session))
-                .addSubcommand(new ConsoleCommand(session))
-                .addSubcommand(new CsiCommand(session))
-                .addSubcommand(new DeviceCommands(session))
-                .addSubcommand(new SettingsCommand(session))
-                .addSubcommand(new MetadataCommand(session))
-                .addSubcommand(new DevCommand(session, out))
-                .addSubcommand(new TrainCommand(session))
-                .addSubcommand(new ConfigCommands(session))
-                .addSubcommand(new CompletionCommand(session))
-                .registerConverter(ByteSize.class, strictly(ByteSize::parse))
+        Subcommands.neededFor(arguments, session, out, err).forEach(ashlar::addSubcommand);
+        ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
                 .registerConverter(HostPort.class, strictly(HostPort::parse))
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
                 .registerConverter(OneDevice.class, strictly(DeviceOption::parse))
@@ -169,9 +152,8 @@ public final class Ashlar {
                 .setOut(out)
                 .setErr(err);
         for (String lasting : List.of("server", "metadata", "attach")) {
-            OptionsFile.command(ashlar, lasting)
-                    .commandLine()
-                    .addMixin("config", new ConfigOption());
+            Optional.ofNullable(ashlar.getSubcommands().get(lasting))
+                    .ifPresent(command -> command.addMixin("config", new ConfigOption()));
         }
         return ashlar;
     }

@@ -1,0 +1,64 @@
+package io.ashlar.ops.cli;
+
+import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The commands below {@code ashlar}. Describing them all to picocli takes a third of a second. */
+final class Subcommands {
+    /** Options of every command that are followed by a value. */
+    private static final Set<String> COMMON = Set.of("--metadata", "--tls", "-o", "--output");
+
+    /** Commands that look at the others. */
+    private static final Set<String> NEED_ALL = Set.of("config", "completion", "train");
+
+    private Subcommands() {}
+
+    /** The one that the arguments name, if that is certain; else all, in the order of the help. */
+    static List<Object> neededFor(
+            String[] arguments, Session session, PrintWriter out, PrintWriter err) {
+        Map<String, Supplier<Object>> all = new LinkedHashMap<>();
+        all.put("volume", () -> new VolumeCommands(session, err));
+        all.put("snapshot", () -> new SnapshotCommands(session, Confirmation.onTerminal()));
+        all.put("backup", () -> new BackupCommands(session, err));
+        all.put("bench", () -> new BenchCommand(session, err));
+        all.put("attach", () -> new AttachCommand(session));
+        all.put("detach", () -> new DetachCommand(session));
+        all.put("server", () -> new ServerCommand(session));
+        all.put("status", () -> new StatusCommand(session));
+        all.put("explain", () -> new ExplainCommand(session));
+        all.put("doctor", () -> new DoctorCommand(session));
+        all.put("events", () -> new EventsCommand(session));
+        all.put("top", () -> new TopCommand(session));
+        all.put("console", () -> new ConsoleCommand(session));
+        all.put("csi", () -> new CsiCommand(session));
+        all.put("device", () -> new DeviceCommands(session));
+        all.put("settings", () -> new SettingsCommand(session));
+        all.put("metadata", () -> new MetadataCommand(session));
+        all.put("dev", () -> new DevCommand(session, out));
+        all.put("train", () -> new TrainCommand(session));
+        all.put("config", () -> new ConfigCommands(session));
+        all.put("completion", () -> new CompletionCommand(session));
+
+        if (List.of(arguments).equals(List.of("--version"))) {
+            return List.of();
+        }
+        return firstWord(arguments)
+                .filter(word -> !NEED_ALL.contains(word))
+                .map(all::get)
+                .map(named -> List.of(named.get()))
+                .orElseGet(() -> all.values().stream().map(Supplier::get).toList());
+    }
+
+    private static Optional<String> firstWord(String[] arguments) {
+        int at = 0;
+        while (at < arguments.length && COMMON.contains(arguments[at])) {
+            at += 2;
+        }
+        return at < arguments.length ? Optional.of(arguments[at]) : Optional.empty();
+    }
+}
