@@ -30,7 +30,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     private static final long QUICK_READ_NANOS = 12_000;
 
     /** So long may other requests wait for a sync that another one asked for. */
-    private static final long QUICK_SYNC_NANOS = 300_000;
+    private static final long QUICK_SYNC_NANOS = 1_000_000;
 
     /** Something to be done on the device's thread. */
     private interface Task {
@@ -192,14 +192,17 @@ final class DeviceThread implements Errands, AutoCloseable {
         reads.execute(() -> tasks.add(carryOut(errand, new Pace())));
     }
 
-    /** Done on the spot if nothing waits behind it and syncs are quick on this disk. */
+    /**
+     * Done on the spot if it is small, nothing waits behind it, and such are quick on this disk.
+     */
     @Override
     public void sync(Errand errand) {
         errands++;
-        if (tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS)) {
+        if (errand.small() && tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS)) {
             carryOut(errand, syncPace).run();
         } else {
-            syncs.execute(() -> tasks.add(carryOut(errand, syncPace)));
+            Pace pace = errand.small() ? syncPace : new Pace();
+            syncs.execute(() -> tasks.add(carryOut(errand, pace)));
         }
     }
 

@@ -14,6 +14,8 @@ import java.util.function.Consumer;
  */
 final class Durability {
 
+    private static final long SMALL_BYTES = 256 << 10;
+
     private final Device device;
     private final LogTail tail;
     private final Errands errands;
@@ -87,7 +89,6 @@ final class Durability {
         }
         tail.prepare(dirty);
         running = true;
-        dirty = 0;
         SyncErrand errand =
                 new SyncErrand(
                         tail.number() - 1,
@@ -97,6 +98,7 @@ final class Durability {
                         snapshots ? DeviceTable.SNAPSHOTS : device.version,
                         root,
                         waiting);
+        dirty = 0;
         root = Optional.empty();
         waiting = new ArrayList<>();
         tableChanged = false;
@@ -109,6 +111,7 @@ final class Durability {
         private final Optional<byte[]> table;
         private final int version;
         private final boolean logChanged;
+        private final boolean small;
         private final Optional<Root> newRoot;
         private final List<Consumer<StoreAnswer>> waiters;
 
@@ -120,6 +123,7 @@ final class Durability {
                 List<Consumer<StoreAnswer>> waiters) {
             this.through = through;
             this.logChanged = through > tail.durable();
+            this.small = dirty <= SMALL_BYTES && table.isEmpty() && newRoot.isEmpty();
             this.table = table;
             this.version = version;
             this.newRoot = newRoot;
@@ -136,6 +140,11 @@ final class Durability {
             long start = System.nanoTime();
             write();
             syncs.took(System.nanoTime() - start);
+        }
+
+        @Override
+        public boolean small() {
+            return small;
         }
 
         private void write() throws IOException {

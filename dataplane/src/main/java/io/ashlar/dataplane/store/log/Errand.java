@@ -19,4 +19,9 @@ interface Errand {
     default boolean changesNothing() {
         return false;
     }
+
+    /** Whether it has little to write. */
+    default boolean small() {
+        return false;
+    }
 }

@@ -24,7 +24,7 @@ final class LogTail {
     private static final byte[] ZEROS = new byte[PAGE];
 
     /** A sync of more than this is not made faster by preparing the space of the next. */
-    private static final long SMALL_SYNC = 256 << 10;
+    private static final long SMALL_SYNC = 64 << 10;
 
     /** No mirror has birth 0: whoever reads the log passes it by. */
     private static final LogRecord NOBODYS =
