@@ -107,7 +107,8 @@ class PruningTest {
         }
     }
 
-    private byte[] read(Backup backup) {
+    /** Many pieces lie in one chunk, which is decrypted once for all of {@code chunks}. */
+    private byte[] read(Backup backup, Map<Place, byte[]> chunks) {
         byte[] all = new byte[volume.length];
         store.map(backup)
                 .parts()
@@ -117,7 +118,7 @@ class PruningTest {
                                 .forEach((first, piece) -> {
                                     int at = number * Leaf.BLOCKS + first - FIRST;
                                     System.arraycopy(
-                                            store.frame(piece.chunk()),
+                                            chunks.computeIfAbsent(piece.chunk(), store::frame),
                                             piece.index() * Blocks.SIZE,
                                             all,
                                             at * Blocks.SIZE,
@@ -133,8 +134,9 @@ class PruningTest {
     private void checkAll(int count) {
         List<Backup> left = store.backups();
         assertEquals(count, left.size());
+        Map<Place, byte[]> chunks = new HashMap<>();
         for (Backup backup : left) {
-            assertArrayEquals(saved.get(backup.name()), read(backup), backup.name());
+            assertArrayEquals(saved.get(backup.name()), read(backup, chunks), backup.name());
         }
     }
 
@@ -192,6 +194,6 @@ class PruningTest {
         backUp(0);
         backups.prune("db", 1);
         checkAll(1);
-        assertTrue(Arrays.equals(volume, read(store.backup(Optional.empty()))));
+        assertTrue(Arrays.equals(volume, read(store.backup(Optional.empty()), new HashMap<>())));
     }
 }
