@@ -9,11 +9,11 @@ import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -34,7 +34,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     private static final int NBD_PORTS = 200;
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final List<AutoCloseable> metadataPeers = new ArrayList<>();
+    private final List<AutoCloseable> servers = new ArrayList<>();
     private final List<HostPort> group;
     private final List<HostPort> nbd = new ArrayList<>();
 
@@ -70,7 +71,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         members()
                 .mapToObj(i ->
                         PeerConfig.of("metadata-" + i, peers, directory.resolve("metadata-" + i)))
-                .forEach(config -> started.push(MetadataPeer.start(config)));
+                .forEach(config -> metadataPeers.add(MetadataPeer.start(config)));
     }
 
     private void startServers(Path directory, int basePort) {
@@ -78,7 +79,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 .mapToObj(i -> config(directory.resolve("server-" + i), basePort, i))
                 .forEach(config -> {
                     ServerProcess server = ServerProcess.start(config, group);
-                    started.push(server);
+                    servers.add(server);
                     nbd.add(server.nbd());
                 });
     }
@@ -125,12 +126,23 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Ends the servers, then the metadata peers. */
     @Override
     public void close() {
-        while (!started.isEmpty()) {
-            try {
-                started.pop().close();
-            } catch (Exception e) {
-                LOG.error("a part of the cluster did not end cleanly", e);
-            }
+        closeTogether(servers);
+        closeTogether(metadataPeers);
+    }
+
+    /** Each waits a second or more for its connections to end. */
+    private static void closeTogether(List<AutoCloseable> parts) {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            parts.forEach(part -> threads.execute(() -> end(part)));
+        }
+        parts.clear();
+    }
+
+    private static void end(AutoCloseable part) {
+        try {
+            part.close();
+        } catch (Exception e) {
+            LOG.error("a part of the cluster did not end cleanly", e);
         }
     }
 }
