@@ -32,7 +32,7 @@
     <test.processes>3</test.processes>
     <test.heap>2500m</test.heap>
     <!-- Tests end before optimized code would pay. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -Xms384m</test.jvm.flags>
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -Xms384m -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.flags>
 
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -319,8 +319,12 @@
             <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepDisableWarningsInGeneratedCode</arg>
             <!-- javac ends before optimized code would pay. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-Xmn256m</arg>
+            <arg>-J-XX:ReservedCodeCacheSize=160m</arg>
+            <arg>-J-XX:+UseParallelGC</arg>
+            <arg>-J-Xms768m</arg>
+            <arg>-J-Xmn512m</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
+            <arg>-J-Xlog:pagesize=off</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -14,6 +14,11 @@
   <name>Ashlar metadata</name>
   <description>The mapping tables: catalog, RocksDB store, Ratis group, client.</description>
 
+  <properties>
+    <!-- Its tests mostly wait for elections. -->
+    <test.processes>5</test.processes>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.ashlar</groupId>

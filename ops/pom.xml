@@ -66,6 +66,7 @@
 
   <properties>
     <ashlar.distribution.skip>true</ashlar.distribution.skip>
+    <test.processes>4</test.processes>
   </properties>
 
   <build>

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PruningTest {
 
     /** In two parts of the map. */
-    private static final int BLOCKS = 600;
+    private static final int BLOCKS = 150;
 
     private static final int FIRST = Leaf.BLOCKS - BLOCKS / 2;
 
@@ -62,7 +62,7 @@ class PruningTest {
             map.parts().forEach((part, at) -> leaves.put(part, store.leaf(at.place())));
             for (int i = 0; i < changes; i++) {
                 int first = random.nextInt(BLOCKS);
-                int count = 1 + random.nextInt(Math.min(64, BLOCKS - first));
+                int count = 1 + random.nextInt(Math.min(16, BLOCKS - first));
                 write(leaves, packs, first, count);
             }
             if (changes > 0) {

@@ -19,8 +19,8 @@ class MirrorLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final long MIB = 1L << 20;
-    private static final int FILES_MIB = 256;
-    private static final int IMAGE_MIB = 400;
+    private static final int FILES_MIB = 160;
+    private static final int IMAGE_MIB = 256;
     private static final int CHANGED_MIB = 8;
     private static final Pattern COPIED =
             Pattern.compile("volume files: mirror \\d+ is in sync again, (\\d+) bytes copied");

@@ -98,6 +98,9 @@ final class CrashCheck {
             left.removePage(page, image.mask());
             int data = 0;
             for (int i = 0; i < image.indexes().length; i++) {
+                if (neverChanged(image, i)) {
+                    continue; // most blocks, and no text names them
+                }
                 byte kind = image.kinds()[i];
                 int checksum = kind == PageImage.DATA ? image.data().checksums()[data++] : 0;
                 cells.computeIfAbsent(image.block(i), block -> new ArrayList<>())
@@ -105,6 +108,14 @@ final class CrashCheck {
             }
         }
         return ModelMirror.text(mirror.last(), mirror.stale(), mirror.cuts(), cells);
+    }
+
+    /** Whether this version is a block's only one, and the hole that it began as. */
+    private static boolean neverChanged(PageImage image, int i) {
+        return image.kinds()[i] == PageImage.HOLE
+                && image.seqs()[i] == 0
+                && (i == 0 || image.block(i - 1) != image.block(i))
+                && (i + 1 == image.kinds().length || image.block(i + 1) != image.block(i));
     }
 
     /** What is written and synced after the crash outlives the next one. */
