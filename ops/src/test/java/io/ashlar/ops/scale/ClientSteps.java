@@ -40,6 +40,9 @@ final class ClientSteps {
     /** What each client wrote last. */
     private final Map<Integer, Long> written = new ConcurrentHashMap<>();
 
+    /** Over how many servers the clients are spread. */
+    private int spread = 1;
+
     ClientSteps(GroupSteps group) {
         this.group = group;
         this.processes = group.processes();
@@ -68,12 +71,14 @@ final class ClientSteps {
         failures.clear();
     }
 
-    void attach(int volumes, int extents) {
+    /** The clients go to the first {@code among} servers in turn. */
+    void attach(int volumes, int extents, int among) {
+        spread = among;
         Timing.atOnce(volumes, i -> GroupSteps.make(group.client(), prefix + i, extents * EXTENT))
                 .join();
         IntConsumer client =
                 i -> {
-                    connect(i, i % servers.size());
+                    connect(i, i % spread);
                     use(i);
                 };
         System.out.printf(
@@ -101,7 +106,7 @@ final class ClientSteps {
                 Timing.atOnce(
                                 clients.size(),
                                 i -> {
-                                    if (i % servers.size() == 0) {
+                                    if (i % spread == 0) {
                                         Objects.requireNonNull(clients.remove(i)).close();
                                         connect(i, 1 + i % 2);
                                     }
@@ -125,7 +130,7 @@ final class ClientSteps {
 
     /** Each client reads and writes every two seconds meanwhile. */
     void drain() {
-        ServerId server = new ServerId("server-2");
+        ServerId server = new ServerId("server-1");
         long leases = held(server);
         AtomicBoolean over = new AtomicBoolean();
         Queue<Double> stalls = new ConcurrentLinkedQueue<>();

@@ -27,7 +27,11 @@ public final class Scale {
                     case "failover" -> group.failover();
                     case "install" -> group.install();
                     case "sessions" -> group.sessions(number(words, 1, 1000), number(words, 2, 20));
-                    case "attach" -> clients.attach(number(words, 1, 1000), number(words, 2, 1));
+                    case "attach" ->
+                            clients.attach(
+                                    number(words, 1, 1000),
+                                    number(words, 2, 1),
+                                    number(words, 3, 3));
                     case "kill" -> clients.kill();
                     case "back" -> clients.back();
                     case "drain" -> clients.drain();
