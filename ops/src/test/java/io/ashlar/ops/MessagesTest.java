@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 class MessagesTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-    private static final Pattern PRINTED = Pattern.compile("new StorageException\\([^;]*\" \\+ e,");
+    private static final Pattern PRINTED =
+            Pattern.compile(
+                    "(StorageException|Failed|Rejected|LOG\\.warn)\\([^;]*"
+                            + "(\" \\+ (e|cause)[,)]|\\b(e|cause)\\.toString\\(\\))");
 
     @Test
     void noFailureIsPrintedAsItIs() throws IOException {

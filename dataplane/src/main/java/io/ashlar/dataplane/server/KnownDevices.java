@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.config.TextFile;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.log.DeviceFormat;
@@ -42,12 +44,13 @@ final class KnownDevices {
     /** Of the server with this directory. */
     KnownDevices(Path server) {
         this.file = server.resolve(FILE);
-        try (Reader in = Files.newBufferedReader(file)) {
+        try (Reader in = TextFile.open(file)) {
             known.load(in);
         } catch (NoSuchFileException e) {
             LOG.debug("{} is yet to be written", file);
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("{} cannot be read, and is made anew from the devices: {}", file, e);
+            LOG.warn(
+                    "{} cannot be read, and is made anew from the devices: {}", file, Reason.of(e));
         }
     }
 
@@ -111,7 +114,7 @@ final class KnownDevices {
             }
         } catch (IOException e) {
             // It serves all the same, and only a missing mount would go unnoticed.
-            LOG.warn("{} cannot be written: {}", file, e);
+            LOG.warn("{} cannot be written: {}", file, Reason.of(e));
         }
     }
 

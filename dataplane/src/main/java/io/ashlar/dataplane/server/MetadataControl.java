@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.server;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
@@ -116,7 +117,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
             return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("the metadata group could not be asked", e);
-            return new Answer.Rejected(ErrorCode.UNAVAILABLE, e.toString());
+            return new Answer.Rejected(ErrorCode.UNAVAILABLE, Reason.of(e));
         }
     }
 

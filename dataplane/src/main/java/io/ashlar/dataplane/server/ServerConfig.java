@@ -115,10 +115,8 @@ public record ServerConfig(
      * addresses is known to them by the one that the other servers use.
      */
     HostPort nbdAt(int port) {
-        return advertised
-                .nbd()
-                .orElseGet(
-                        () -> new HostPort(nbd.isWildcard() ? peerAt(0).host() : nbd.host(), port));
+        HostPort told = advertised.nbd().orElseGet(() -> new HostPort(nbd.host(), port));
+        return told.isWildcard() ? new HostPort(peerAt(0).host(), told.port()) : told;
     }
 
     /**

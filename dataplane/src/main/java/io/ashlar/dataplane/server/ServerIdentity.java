@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
@@ -132,7 +133,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
 
     private static ServerIdentity load(Path file) throws IOException {
         Properties p = new Properties();
-        try (Reader in = Files.newBufferedReader(file)) {
+        try (Reader in = TextFile.open(file)) {
             p.load(in);
         }
         try {

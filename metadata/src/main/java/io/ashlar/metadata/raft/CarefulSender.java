@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Optional;
@@ -38,7 +39,7 @@ class CarefulSender extends GrpcLogAppender {
             LOG.warn(
                     "{} cannot be brought up to date now, and is no member yet: {}",
                     getFollower().getPeer().getAddress(),
-                    e.toString());
+                    Reason.of(e));
         }
     }
 

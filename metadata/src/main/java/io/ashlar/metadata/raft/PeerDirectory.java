@@ -2,6 +2,7 @@ package io.ashlar.metadata.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
@@ -158,7 +159,7 @@ final class PeerDirectory implements AutoCloseable {
             }
             return Optional.empty();
         }
-        Matcher text = TEXT.matcher(Files.readString(file, UTF_8));
+        Matcher text = TEXT.matcher(String.join("\n", TextFile.read(file).lines()).strip() + "\n");
         if (!text.matches()) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,

@@ -1,5 +1,6 @@
 package io.ashlar.grpc;
 
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Rpc;
 import io.grpc.HandlerRegistry;
@@ -83,7 +84,7 @@ final class UnixServer implements Rpc.Server {
                 return;
             } catch (RuntimeException e) {
                 LOG.error("{} failed", name, e);
-                answer.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
+                answer.onError(Status.INTERNAL.withDescription(Reason.of(e)).asRuntimeException());
                 return;
             }
             answer.onNext(response);

@@ -1,6 +1,7 @@
 package io.ashlar.ops.daemon;
 
 import io.ashlar.common.config.Reloadable;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
@@ -26,7 +27,7 @@ public final class HangupSignal {
             handle(() -> readAgain(files));
         } catch (ReflectiveOperationException e) {
             LOG.warn(
-                    "SIGHUP ends this process; files are read at its start only: {}", e.toString());
+                    "SIGHUP ends this process; files are read at its start only: {}", Reason.of(e));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.ops.daemon;
 
+import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,7 @@ public final class ServiceManager {
                     LOG.warn("systemd does not know that this process serves: exit code {}", code);
                 }
             } catch (IOException e) {
-                LOG.warn("systemd does not know that this process serves: {}", e.toString());
+                LOG.warn("systemd does not know that this process serves: {}", Reason.of(e));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

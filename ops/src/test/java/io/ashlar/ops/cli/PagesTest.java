@@ -60,6 +60,15 @@ class PagesTest {
     }
 
     @Test
+    void theRecipeForQemuGivesSpaceBackAndStopsAGuestWithoutRoom() {
+        String recipes =
+                String.join(
+                        "\n",
+                        groups(BLOCK, pages.getOrDefault(ROOT.resolve("ops/docs/clients.md"), "")));
+        assertTrue(recipes.contains("discard=unmap") && !recipes.contains("werror"), recipes);
+    }
+
+    @Test
     void linksLeadToPagesAndHeadings() {
         pages.forEach((page, text) -> {
             for (String link : groups(LINK, withoutCode(text))) {

@@ -1,6 +1,7 @@
 package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.metadata.raft.RaftMetadataClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -105,7 +107,7 @@ class QuestionTest {
     private static String askFrozen(String command) throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HostPort peer = new HostPort("127.0.0.1", frozen.getLocalPort());
-            String said = ask(command, peer);
+            String said = assertTimeout(RaftMetadataClient.DEFAULT_LIMIT, () -> ask(command, peer));
             assertTrue(said.contains(peer + " (connected, but silent"), said);
             return said;
         }

@@ -1,6 +1,7 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -75,6 +76,67 @@ class TlsIT {
             refused(image, uri(cluster, 1, "own-1", owner), "");
             cluster.ashlar("--tls", tls, "volume", "delete", "other");
         }
+    }
+
+    @Test
+    void aServerWhoseCertificateLacksItsAddressIsNamedAndGetsNoMirrors() {
+        Program.require("openssl", "openssl");
+        String tls = Certificates.make(scratch).daemons().toString();
+        try (LocalCluster cluster = LocalCluster.startWith("tls-address", List.of("--tls", tls))) {
+            cluster.env()
+                    .get("pids")
+                    .fieldNames()
+                    .forEachRemaining(process -> assertQuiet(cluster.log(process)));
+            // The ports that a fourth server of this cluster would have.
+            int nbd = cluster.nbd("server-3").port() + 1;
+            try (Program _ =
+                    cluster.daemon(
+                            "--tls",
+                            tls,
+                            "server",
+                            "--name=odd",
+                            "--zone=odd",
+                            "--dir=" + scratch.resolve("odd"),
+                            "--device=" + scratch.resolve("disk") + "=1GiB",
+                            "--peer=127.0.0.2:" + (nbd - 100),
+                            "--nbd=127.0.0.2:" + nbd,
+                            "--advertise-nbd=0.0.0.0:" + nbd)) {
+                JsonNode list =
+                        Await.until(
+                                "the three others do not reach it",
+                                LIMIT,
+                                () ->
+                                        LocalCluster.json(
+                                                cluster.ashlar(
+                                                        "--tls", tls, "server", "list", "-o",
+                                                        "json")),
+                                seen ->
+                                        seen.findValues("unreached").stream()
+                                                        .filter(of ->
+                                                                of.findValuesAsText("server")
+                                                                        .contains("odd"))
+                                                        .count()
+                                                == 3);
+
+                assertTrue(list.get("problems").toString().contains("odd"), list::toString);
+                assertTrue(list.toString().contains("127.0.0.2:" + nbd), list::toString);
+                String refusal =
+                        cluster.ashlarFails(
+                                "--tls",
+                                tls,
+                                "volume",
+                                "create",
+                                "v",
+                                "--size=1MiB",
+                                "--mirrors=4");
+                assertTrue(refusal.contains("odd"), refusal);
+            }
+        }
+    }
+
+    /** The first start of a healthy cluster alarms nobody. */
+    private static void assertQuiet(String log) {
+        assertFalse(log.contains(" ERROR ") || log.contains("\tat "), log);
     }
 
     private static String uri(LocalCluster cluster, int server, String volume, Path client) {

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -105,7 +106,7 @@ final class ChannelFile implements DeviceFile {
         try {
             return new DirectReader(path);
         } catch (IOException e) {
-            LOG.warn("{} is scrubbed through the page cache: {}", path, e.toString());
+            LOG.warn("{} is scrubbed through the page cache: {}", path, Reason.of(e));
             return this;
         }
     }
@@ -116,7 +117,7 @@ final class ChannelFile implements DeviceFile {
             try {
                 cached = Optional.of(new CachedFile(path, length));
             } catch (IOException | LinkageError e) {
-                LOG.warn("{} is read by threads of the device only: {}", path, e.toString());
+                LOG.warn("{} is read by threads of the device only: {}", path, Reason.of(e));
             }
         }
         return cached.map(file -> file);

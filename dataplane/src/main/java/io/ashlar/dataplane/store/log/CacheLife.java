@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How long the kernel keeps what was written and not synced: until the machine stops, or the file
@@ -18,13 +20,20 @@ record CacheLife(String bootId, String mount) {
 
     static final CacheLife UNKNOWN = new CacheLife("", "");
 
+    private static final Logger LOG = LoggerFactory.getLogger(CacheLife.class);
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path BLOCK_DEVICES = Path.of("/sys/dev/block");
     private static final Path FILE_SYSTEMS = Path.of("/sys/fs");
 
     /** The current one of what is written below a directory. */
     static CacheLife of(Path directory) throws IOException {
-        return new CacheLife(Files.readString(BOOT_ID).strip(), mount(directory));
+        String mount = mount(directory);
+        if (mount.isEmpty()) {
+            LOG.warn(
+                    "{} is on a file system that does not tell when it was mounted anew: if it fails, restart the machine before this server",
+                    directory);
+        }
+        return new CacheLife(Files.readString(BOOT_ID).strip(), mount);
     }
 
     /** Whether what was written in that one, and not synced, may be gone in this one. */

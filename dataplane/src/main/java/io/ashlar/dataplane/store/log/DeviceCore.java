@@ -4,6 +4,7 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
@@ -552,7 +553,8 @@ final class DeviceCore {
         LOG.error("device {} failed", device.superblock.device(), cause);
         StoreAnswer.Failed failed =
                 new StoreAnswer.Failed(
-                        ErrorCode.IO, "device " + device.superblock.device() + ": " + cause);
+                        ErrorCode.IO,
+                        "device " + device.superblock.device() + ": " + Reason.of(cause));
         failure = Optional.of(failed);
         appended.forEach(reply -> reply.accept(failed));
         appended.clear();

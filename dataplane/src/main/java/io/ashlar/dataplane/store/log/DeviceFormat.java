@@ -110,7 +110,7 @@ public final class DeviceFormat {
         try {
             Files.deleteIfExists(directory.resolve(REPLACES));
         } catch (IOException e) {
-            LOG.warn("{} is to be deleted: {}", directory.resolve(REPLACES), e.toString());
+            LOG.warn("{} is to be deleted: {}", directory.resolve(REPLACES), Reason.of(e));
         }
     }
 

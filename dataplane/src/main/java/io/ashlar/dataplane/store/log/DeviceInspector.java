@@ -4,6 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
@@ -262,7 +263,7 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     private static StorageException failed(String what, IOException cause) {
-        return new StorageException(ErrorCode.IO, what + ": " + cause, cause);
+        return new StorageException(ErrorCode.IO, what + ": " + Reason.of(cause), cause);
     }
 
     @Override
