@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,13 +28,7 @@ record CacheLife(String bootId, String mount) {
 
     /** The current one of what is written below a directory. */
     static CacheLife of(Path directory) throws IOException {
-        String mount = mount(directory);
-        if (mount.isEmpty()) {
-            LOG.warn(
-                    "{} is on a file system that does not tell when it was mounted anew: if it fails, restart the machine before this server",
-                    directory);
-        }
-        return new CacheLife(Files.readString(BOOT_ID).strip(), mount);
+        return new CacheLife(Files.readString(BOOT_ID).strip(), mount(directory));
     }
 
     /** Whether what was written in that one, and not synced, may be gone in this one. */
@@ -50,7 +45,7 @@ record CacheLife(String bootId, String mount) {
         long device = (Long) Files.getAttribute(directory, "unix:dev");
         Path disk = BLOCK_DEVICES.resolve(major(device) + ":" + minor(device));
         if (!Files.exists(disk) || !Files.isDirectory(FILE_SYSTEMS)) {
-            return "";
+            return mountOfBtrfs(directory);
         }
         Path name = disk.toRealPath().getFileName();
         try (DirectoryStream<Path> types = Files.newDirectoryStream(FILE_SYSTEMS)) {
@@ -60,6 +55,21 @@ record CacheLife(String bootId, String mount) {
                     return type.getFileName() + " " + Files.getAttribute(used, "unix:ino");
                 }
             }
+        }
+        return "";
+    }
+
+    /** Its files name no disk. The mount table does, and {@code /sys/fs/btrfs/UUID/devices}. */
+    private static String mountOfBtrfs(Path directory) {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(FILE_SYSTEMS.resolve("btrfs"))) {
+            Path disk = Path.of(Files.getFileStore(directory).name()).toRealPath();
+            for (Path used : all) {
+                if (Files.exists(used.resolve("devices/" + disk.getFileName()))) {
+                    return "btrfs " + Files.getAttribute(used, "unix:ino");
+                }
+            }
+        } catch (IOException | InvalidPathException e) {
+            LOG.debug("{} is on no btrfs that can be found", directory, e);
         }
         return "";
     }

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a device takes from outside: inputs, so that a test repeats exactly.
@@ -12,10 +14,17 @@ import java.util.function.LongSupplier;
  * @param salts random numbers
  */
 record Surroundings(CacheLife life, LongSupplier salts) {
+    private static final Logger LOG = LoggerFactory.getLogger(Surroundings.class);
 
     /** Those of a directory on this machine. */
     static Surroundings of(Path directory) throws IOException {
         SecureRandom random = new SecureRandom();
-        return new Surroundings(CacheLife.of(directory), random::nextLong);
+        CacheLife life = CacheLife.of(directory);
+        if (life.mount().isEmpty()) {
+            LOG.warn(
+                    "the file system of {} does not tell when it was mounted anew: after its failure, restart the machine",
+                    directory);
+        }
+        return new Surroundings(life, random::nextLong);
     }
 }

@@ -23,9 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A real ext4 shuts itself down, as it does after an error of its disk, and is mounted again: what
@@ -41,15 +42,14 @@ class ShutDownFileSystemTest {
     private Path image;
     private boolean mounted;
 
-    @BeforeEach
-    void mountOne() throws IOException, InterruptedException {
+    private void mountOne(String type) throws IOException, InterruptedException {
         assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
         image = directory.resolve("image");
         disk = Files.createDirectory(directory.resolve("disk"));
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-            file.setLength(96 << 20);
+            file.setLength(320 << 20);
         }
-        assumeTrue(run("mkfs.ext4", "-q", image.toString()), "needs mkfs.ext4");
+        assumeTrue(run("mkfs." + type, "-q", image.toString()), "needs mkfs." + type);
         mounted = mount();
         assumeTrue(mounted, "needs loop devices");
     }
@@ -79,6 +79,7 @@ class ShutDownFileSystemTest {
 
     @Test
     void makesTheMirrorsSuspect() throws Throwable {
+        mountOne("ext4");
         DeviceFormat.format(disk, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
         try (LogStore store = LogStore.open(disk, Samples.CLUSTER)) {
             Asker asker = new Asker(store);
@@ -98,8 +99,11 @@ class ShutDownFileSystemTest {
     }
 
     /** A container's mounts are new at each start, and the page cache is the machine's. */
-    @Test
-    void anotherMountOfTheSameFileSystemIsNoLoss() throws IOException, InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"ext4", "xfs", "btrfs"})
+    void anotherMountOfTheSameFileSystemIsNoLoss(String type)
+            throws IOException, InterruptedException {
+        mountOne(type);
         CacheLife before = CacheLife.of(disk);
         Path other = Files.createDirectory(directory.resolve("other"));
         assertTrue(run("mount", "--bind", disk.toString(), other.toString()));
