@@ -2,6 +2,7 @@ package io.ashlar.dataplane;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -98,6 +99,8 @@ final class ArrowsTest {
                             ROOT + "store..",
                             ROOT + "net..",
                             ROOT + "shard..",
+                            ROOT + "lease..",
+                            ROOT + "forward..",
                             ROOT + "server..",
                             "io.ashlar.metadata..");
 
@@ -154,4 +157,8 @@ final class ArrowsTest {
                     .should()
                     .onlyBeAccessed()
                     .byAnyPackage(ROOT + "server..");
+
+    @ArchTest
+    static final ArchRule NO_PACKAGES_FORM_A_CIRCLE =
+            slices().matching(ROOT + "(**)").should().beFreeOfCycles();
 }

@@ -1,6 +1,7 @@
 package io.ashlar.metadata;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -117,4 +118,8 @@ class ArrowsTest {
                     .should()
                     .dependOnClassesThat()
                     .resideInAPackage("..metadata.raft..");
+
+    @ArchTest
+    static final ArchRule noPackagesFormACircle =
+            slices().matching("io.ashlar.metadata.(**)").should().beFreeOfCycles();
 }

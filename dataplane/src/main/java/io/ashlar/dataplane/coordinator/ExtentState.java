@@ -30,12 +30,25 @@ final class ExtentState {
     final CoordinatorPort port;
     final VolumePolicy policy;
 
+    /** All mirrors of the extent, in sync or not. */
     private final Map<MirrorId, Peer> peers = new LinkedHashMap<>();
+
+    /** Resync targets that are required already (H1). */
     private final Set<MirrorId> joining = new LinkedHashSet<>();
+
+    /** As the metadata group last told it. */
     private ExtentRow row;
+
+    /** Follows from the three above; replaced, never changed. */
     private List<Peer> required = List.of();
+
+    /** Whether mirrors may hold cuts; it stays so for the epoch. */
     private boolean snapshots;
+
+    /** Whether the volume is a clone that still needs its origin. */
     private boolean inherits;
+
+    /** The id of the next request to a mirror. */
     private long nextRequest = 1;
 
     /** Until when it counts as in use. */

@@ -38,13 +38,29 @@ final class Takeover {
 
     private final ExtentState state;
     private Phase phase = Phase.FENCING;
+
+    /** When the lease was granted. */
     private final long startedAt;
+
+    /** Who goes on; chosen anew after a session broke. */
     private List<Peer> keep = List.of();
+
+    /** The furthest position among them. */
     private Position end = Position.START;
+
+    /** Whether unflushed writes may be gone. */
     private boolean lossy;
+
+    /** One for each kept mirror, after an override. */
     private List<Adoption> adoptions = List.of();
+
+    /** The id of the last {@code ReadTail}. */
     private long tailRequest;
+
+    /** Who has yet to answer it. */
     private Optional<Peer> tailSource = Optional.empty();
+
+    /** The last seq of the tail that was passed on. */
     private long tailSentTo;
 
     /**
@@ -52,8 +68,13 @@ final class Takeover {
      */
     private final Set<MirrorId> forgetful = new HashSet<>();
 
+    /** When {@link #keep} was chosen: only later answers count (H22). */
     private long decidedAt;
+
+    /** When rolling forward last made progress. */
     private long rolledAt;
+
+    /** Members that the proposed activation drops. */
     private final Map<MirrorId, LeaveReason> leftBehind = new LinkedHashMap<>();
 
     Takeover(ExtentState state) {

@@ -22,9 +22,9 @@ import java.util.Set;
 
 /**
  * Gives changes their seq, sends them to every required mirror and every resync target, and commits
- * them in order once every required mirror has them (P1). A page that is being copied is locked:
- * changes to it queue until it is unlocked, and others until it is known whether there is room for
- * them, before they have a seq. While several volumes are to be cut at one instant all queue.
+ * them in order once every required mirror has them (P1). A change queues before it has a seq while
+ * its page is being copied, while it is unknown whether there is room for it, and while several
+ * volumes wait to be cut at one instant.
  */
 final class Writes {
 

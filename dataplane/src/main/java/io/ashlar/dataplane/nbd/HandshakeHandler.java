@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
-    private static final Logger log = LoggerFactory.getLogger(HandshakeHandler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(HandshakeHandler.class);
 
     /** A connection that is to be closed is not kept for a farewell that nobody takes. */
     private static final long CLOSE_NOTIFY_MILLIS = 200;
@@ -343,7 +343,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void close(String reason) {
         if (!over) {
-            log.debug("{} is closed: {}", channel, reason);
+            LOG.debug("{} is closed: {}", channel, reason);
             over = true;
             service.gate().leave(channel);
             stopTimer();
@@ -367,9 +367,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException || cause.getCause() instanceof IOException) {
-            log.debug("{} broke: {}", channel, cause.getMessage());
+            LOG.debug("{} broke: {}", channel, cause.getMessage());
         } else {
-            log.error("{} is closed after an unexpected failure", channel, cause);
+            LOG.error("{} is closed after an unexpected failure", channel, cause);
         }
         close("failure");
     }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TransmissionHandler extends ChannelInboundHandlerAdapter implements Line {
 
-    private static final Logger log = LoggerFactory.getLogger(TransmissionHandler.class);
+    private static final Logger LOG = LoggerFactory.getLogger(TransmissionHandler.class);
 
     /**
      * What a client that has left is not answered in, it is not answered: takeovers are shorter.
@@ -155,7 +155,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     private void heed(Farewell farewell) {
         if (!transmission.ending() && farewell.isMeantFor().test(this)) {
-            log.info("{} is closed: {}", channel, farewell.why());
+            LOG.info("{} is closed: {}", channel, farewell.why());
             transmission.end();
         }
     }
@@ -251,14 +251,14 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             return;
         }
         if (!words.disconnects()) {
-            log.info("{} is closed: the client left without a word", channel);
+            LOG.info("{} is closed: the client left without a word", channel);
         }
         closeWhenSent();
     }
 
     /** Executes nothing more of what the client has sent. */
     private void leave(String why) {
-        log.info("{} is closed: {}", channel, why);
+        LOG.info("{} is closed: {}", channel, why);
         metrics.dropped();
         detach();
         contact.cut();
@@ -332,9 +332,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof IOException) {
-            log.debug("{} broke: {}", channel, cause.getMessage());
+            LOG.debug("{} broke: {}", channel, cause.getMessage());
         } else {
-            log.error("{} is closed after an unexpected failure", channel, cause);
+            LOG.error("{} is closed after an unexpected failure", channel, cause);
         }
         var _ = channel.close();
     }
@@ -364,7 +364,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     @Override
     public void drop(String reason) {
-        log.info("{} is closed: {}", channel, reason);
+        LOG.info("{} is closed: {}", channel, reason);
         metrics.dropped();
         detach();
         var _ = channel.close();

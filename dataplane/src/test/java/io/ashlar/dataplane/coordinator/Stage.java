@@ -104,24 +104,37 @@ final class Stage implements CoordinatorPort {
 
     /** The last change of A has seq 9, that of B {@code lastOfB}. */
     Stage(List<MirrorId> inSync, long roomOfA, long roomOfB, long lastOfB) {
-        this(inSync, roomOfA, roomOfB, lastOfB, List.of(A, B), Optional.empty(), 2);
+        this(inSync, roomOfA, roomOfB, 9, lastOfB, List.of(A, B), Optional.empty(), 2);
+    }
+
+    /** Nothing was ever written. */
+    static Stage blank(Optional<BlockSource> origin) {
+        return new Stage(List.of(A, B), 1L << 40, 1L << 40, 0, 0, List.of(A, B), origin, 2);
     }
 
     /** The volume is a clone, and both mirrors are in sync. */
     static Stage cloneOf(BlockSource origin) {
         return new Stage(
-                List.of(A, B), 1L << 40, 1L << 40, 9, List.of(A, B), Optional.of(origin), 2);
+                List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(A, B), Optional.of(origin), 2);
     }
 
     /** Both mirrors are in sync, and only the servers of some can be reached. */
     static Stage reaching(List<MirrorId> reached) {
-        return new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, reached, Optional.empty(), 2);
+        return new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
     }
 
     /** Both mirrors are in sync, one is enough, and B is to go. */
     static Stage retiringB() {
         Stage stage =
-                new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, List.of(A, B), Optional.empty(), 1);
+                new Stage(
+                        List.of(A, B),
+                        1L << 40,
+                        1L << 40,
+                        9,
+                        9,
+                        List.of(A, B),
+                        Optional.empty(),
+                        1);
         stage.write(0, 1); // under way when the plan comes
         stage.row = stage.row.withPlan(List.of(A, B), List.of(B), stage.row.planVersion() + 1);
         stage.replan(List.of());
@@ -132,13 +145,14 @@ final class Stage implements CoordinatorPort {
             List<MirrorId> inSync,
             long roomOfA,
             long roomOfB,
+            long lastOfA,
             long lastOfB,
             List<MirrorId> reached,
             Optional<BlockSource> origin,
             int wanted) {
         rooms.put(A, roomOfA);
         rooms.put(B, roomOfB);
-        lasts.put(A, 9L);
+        lasts.put(A, lastOfA);
         lasts.put(B, lastOfB);
         row =
                 ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(A, B))

@@ -1,10 +1,9 @@
 package io.ashlar.metadata.raft;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.file.UnusableDirectory;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
@@ -126,11 +124,11 @@ final class PeerDirectory implements AutoCloseable {
         boolean empty = Files.exists(directory.resolve(NEW)) || !Files.isDirectory(log(directory));
         if (empty) {
             // 1. nothing here counts, 2. what an earlier attempt left is gone, 3. it is ours.
-            write(directory, NEW, "");
+            DurableFile.replace(directory.resolve(NEW), "");
             for (String left : List.of("raft", "tables")) {
                 FileTree.delete(directory.resolve(left));
             }
-            write(directory, PEER, text(config));
+            DurableFile.replace(directory.resolve(PEER), text(config));
         }
         boolean torn = Files.exists(directory.resolve(RUNNING));
         return new PeerDirectory(
@@ -189,7 +187,7 @@ final class PeerDirectory implements AutoCloseable {
 
     /** The log was checked, and is written to from here on. */
     void openedLog() throws IOException {
-        write(directory, RUNNING, "");
+        DurableFile.replace(directory.resolve(RUNNING), "");
     }
 
     /** The log is closed. */
@@ -200,28 +198,7 @@ final class PeerDirectory implements AutoCloseable {
     /** From now on what the log holds counts, and is kept. */
     void begun() throws IOException {
         Files.delete(directory.resolve(NEW));
-        sync(directory);
-    }
-
-    private static void write(Path directory, String file, String text) throws IOException {
-        Path next = directory.resolve(file + ".next");
-        // 1. complete and durable under another name, 2. renamed: it is whole or not there.
-        Files.writeString(
-                next,
-                text,
-                UTF_8,
-                StandardOpenOption.CREATE,
-                StandardOpenOption.SYNC,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING);
-        Files.move(next, directory.resolve(file), StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel entries = FileChannel.open(directory, StandardOpenOption.READ)) {
-            entries.force(true);
-        }
+        DurableFile.syncNames(directory);
     }
 
     @Override

@@ -72,7 +72,7 @@ class GoldenTest {
     }
 
     @Test
-    void eventsArex() throws IOException {
+    void eventsKeepTheirBytes() throws IOException {
         check("events", Samples.events(), EventCodec::toBytes, EventCodec::fromBytes);
     }
 
@@ -88,17 +88,17 @@ class GoldenTest {
     }
 
     @Test
-    void commandsArex() throws IOException {
+    void commandsKeepTheirBytes() throws IOException {
         check("commands", Samples.commands(), CommandCodec::toBytes, CommandCodec::fromBytes);
     }
 
     @Test
-    void queriesArex() throws IOException {
+    void queriesKeepTheirBytes() throws IOException {
         check("queries", Samples.asks(), QueryCodec::toBytes, QueryCodec::fromBytes);
     }
 
     @Test
-    void repliesArex() throws IOException {
+    void repliesKeepTheirBytes() throws IOException {
         check("replies", Samples.replies(), ReplyCodec::toBytes, ReplyCodec::fromBytes);
     }
 

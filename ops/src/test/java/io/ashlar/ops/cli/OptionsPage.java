@@ -123,6 +123,12 @@ final class OptionsPage {
     private void row(OptionSpec option) {
         String fallback = option.defaultValue() == null ? "" : option.defaultValue();
         String what = String.join(" ", option.description()).replace("${DEFAULT-VALUE}", fallback);
+        if (option.completionCandidates() != null) {
+            what =
+                    what.replace(
+                            "${COMPLETION-CANDIDATES}",
+                            String.join(", ", option.completionCandidates()));
+        }
         Matcher named = NAMED_DEFAULT.matcher(what);
         if (named.matches()) {
             what = named.group(1) + ".";

@@ -15,9 +15,17 @@ final class MirrorState {
     final BlockMap map;
     final Past past;
     final TailIndex tail;
+
+    /** As it is to be in the device's table. */
     MirrorRow row;
+
+    /** Of the newest change in the log. */
     Position last = Position.START;
+
+    /** Blocks that a resync has yet to bring. */
     BlockSet stale = new BlockSet();
+
+    /** Changes up to this seq are committed: no takeover asks for them. */
     long floor;
 
     MirrorState(MirrorRow row, Device device) {

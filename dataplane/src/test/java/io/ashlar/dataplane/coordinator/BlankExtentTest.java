@@ -1,0 +1,55 @@
+package io.ashlar.dataplane.coordinator;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.volume.Allocation;
+import io.ashlar.dataplane.volume.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The block status of an extent that was never changed needs no mirror. */
+final class BlankExtentTest implements BlockSource {
+    private static final List<Allocation> HOLE =
+            List.of(new Allocation(1 << 20, Allocation.Kind.HOLE));
+
+    private final Stage stage = Stage.blank(Optional.empty());
+
+    private static List<Allocation> status(Stage of) {
+        List<Allocation> runs = new ArrayList<>();
+        of.bytes().allocation(0, 1 << 20, Reply.of(runs::addAll, (_, why) -> fail(why)));
+        return runs;
+    }
+
+    @Test
+    void itIsOneHoleUntilAWriteIsAskedFor() {
+        assertEquals(HOLE, status(stage));
+        stage.write(0, 1);
+        assertEquals(List.of(), status(stage));
+    }
+
+    @Test
+    void aLaterCoordinatorIsRuledOutFirst() {
+        stage.freeze(1000);
+        List<Allocation> runs = status(stage);
+        assertEquals(List.of(), runs);
+        stage.pass(0);
+        assertEquals(HOLE, runs);
+    }
+
+    @Test
+    void aCloneWaitsForItsOrigin() {
+        assertEquals(List.of(), status(Stage.blank(Optional.of(this))));
+    }
+
+    // ---- BlockSource: an origin that does not answer ----
+
+    @Override
+    public void read(long first, int count, Reply<Payload> reply) {}
+
+    @Override
+    public void survey(long first, int count, Reply<byte[]> reply) {}
+}
