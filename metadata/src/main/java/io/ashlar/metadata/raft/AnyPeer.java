@@ -16,6 +16,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 
@@ -28,6 +29,7 @@ final class AnyPeer implements RaftClientRpc {
 
     private final RaftClientRpc way;
     private final Map<RaftPeerId, RaftPeer> heardOf = new ConcurrentHashMap<>();
+    private volatile boolean closed;
 
     AnyPeer(ClientId client, RaftProperties properties, Optional<TlsFiles> tls) {
         this.way = new GrpcFactory(Settings.parameters(tls)).newRaftClientRpc(client, properties);
@@ -35,6 +37,9 @@ final class AnyPeer implements RaftClientRpc {
 
     @Override
     public RaftClientReply sendRequest(RaftClientRequest request) throws IOException {
+        if (closed) { // Ratis would log a stack trace for each caller
+            throw new AlreadyClosedException("the client is closed");
+        }
         try {
             RaftClientReply reply = way.sendRequest(request);
             Optional<NotLeaderException> elsewhere =
@@ -75,6 +80,7 @@ final class AnyPeer implements RaftClientRpc {
 
     @Override
     public void close() throws IOException {
+        closed = true;
         way.close();
     }
 }
