@@ -15,8 +15,9 @@
   <description>The mapping tables: catalog, RocksDB store, Ratis group, client.</description>
 
   <properties>
-    <!-- Its tests mostly wait for elections. -->
+    <!-- Its tests mostly wait for elections; by name, the longest begin early. -->
     <test.processes>5</test.processes>
+    <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>

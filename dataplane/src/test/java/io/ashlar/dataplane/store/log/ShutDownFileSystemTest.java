@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,10 +43,15 @@ class ShutDownFileSystemTest {
     private Path image;
     private boolean mounted;
 
-    private void mountOne(String type) throws IOException, InterruptedException {
-        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
+    @BeforeEach
+    void name() throws IOException {
         image = directory.resolve("image");
         disk = Files.createDirectory(directory.resolve("disk"));
+    }
+
+    private void mountOne(String type) throws IOException, InterruptedException {
+        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
+
         try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength(320 << 20);
         }
