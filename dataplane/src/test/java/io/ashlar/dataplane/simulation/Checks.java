@@ -158,8 +158,8 @@ final class Checks implements Watch {
     }
 
     @Override
-    public void asked(Attempt attempt) {
-        each(Event.ASKED, w -> w.asked(attempt));
+    public void asked(Attempt attempt, long connection) {
+        each(Event.ASKED, w -> w.asked(attempt, connection));
     }
 
     @Override

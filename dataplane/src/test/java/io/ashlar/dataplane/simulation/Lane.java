@@ -114,7 +114,7 @@ final class Lane {
         }
         world.history().asked(attempt.entry());
         world.trace().add("to " + to, attempt);
-        world.watch().asked(attempt);
+        world.watch().asked(attempt, to.number());
         perform(to, open.get(), attempt);
     }
 

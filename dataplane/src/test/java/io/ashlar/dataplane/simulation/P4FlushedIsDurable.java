@@ -35,7 +35,7 @@ final class P4FlushedIsDurable implements Watch {
     }
 
     @Override
-    public void asked(Attempt attempt) {
+    public void asked(Attempt attempt, long connection) {
         if (attempt.op() instanceof Op.Flush) {
             Volume volume = attempt.client().volume();
             Map<ExtentId, Long> covered = new HashMap<>(acknowledged);

@@ -46,9 +46,9 @@ final class P5LossIsTold implements Watch {
     }
 
     @Override
-    public void asked(Attempt attempt) {
+    public void asked(Attempt attempt, long connection) {
         if (attempt.op() instanceof Op.Flush) {
-            flushes.put(attempt, new Asked(attempt.client().connection(), world.history().tick()));
+            flushes.put(attempt, new Asked(connection, world.history().tick()));
         }
     }
 

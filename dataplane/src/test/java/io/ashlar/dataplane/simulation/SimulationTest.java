@@ -22,6 +22,13 @@ final class SimulationTest {
         assertTrue(answers > 100L * SEEDS, "hardly anything was asked: " + answers);
     }
 
+    /** A frozen server reads it when the client has its next connection already. */
+    @Test
+    void aFlushCountsForTheConnectionThatCarriedIt() {
+        Simulation.Outcome outcome = Simulation.run(5_300_192_271L, Plant.NONE);
+        assertTrue(outcome.clean(), outcome::report);
+    }
+
     @Test
     void runsASeedTheSameWayEveryTime() {
         Simulation.Outcome once = Simulation.run(7, Plant.NONE);

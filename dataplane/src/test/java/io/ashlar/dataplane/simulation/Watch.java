@@ -50,7 +50,7 @@ interface Watch {
     default void dropped(ModelMirror mirror) {}
 
     /** A request of a client has come to the process that it is connected to. */
-    default void asked(Attempt attempt) {}
+    default void asked(Attempt attempt, long connection) {}
 
     /** A coordinator has answered whatever it was asked for. */
     default void served(Tenure tenure) {}
