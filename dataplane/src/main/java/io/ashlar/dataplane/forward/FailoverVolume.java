@@ -295,7 +295,7 @@ public final class FailoverVolume implements AttachedVolume {
     @Override
     public void leaving() {
         leaving = true;
-        if (lost) {
+        if (queueing) {
             giveUp();
         }
     }

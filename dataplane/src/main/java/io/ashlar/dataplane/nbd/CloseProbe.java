@@ -40,9 +40,9 @@ final class CloseProbe {
         this.answered = answered;
     }
 
-    /** The client may have gone elsewhere, and no close was seen. */
-    void doubt() {
-        if (contact.mayHideClose()) {
+    /** The client may have gone elsewhere, and no close was seen behind this inflow. */
+    void doubt(Inflow inflow) {
+        if (contact.mayHideClose(inflow.bytes())) {
             state = State.IN_DOUBT;
         }
     }

@@ -54,11 +54,16 @@ final class Contact {
         return Hangup.of(channel);
     }
 
-    /** Whether a close may wait in the client's kernel, behind data that is not read here. */
-    boolean mayHideClose() {
+    /**
+     * Whether a close may wait in the client's kernel, behind data that is not read here.
+     *
+     * @param taken bytes that have left the socket and wait: the client may not know of that room
+     *     yet
+     */
+    boolean mayHideClose(long taken) {
         return channel instanceof EpollSocketChannel socket
                 && socket.isActive()
-                && Hangup.unread(socket) >= CONGESTED_BYTES;
+                && taken + Hangup.unread(socket) >= CONGESTED_BYTES;
     }
 
     /** Whether the client's kernel has yet to answer something that was sent. */

@@ -31,6 +31,11 @@ final class Inflow {
         }
     }
 
+    /** How many are not consumed. */
+    long bytes() {
+        return buffers.stream().mapToLong(ByteBuf::readableBytes).sum();
+    }
+
     /** The first bytes; only when not {@link #isEmpty()}. */
     ByteBuf first() {
         return buffers.getFirst();

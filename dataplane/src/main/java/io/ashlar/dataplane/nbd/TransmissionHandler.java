@@ -176,7 +176,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         if (!heardAll && !transmission.ending() && contact.closedByClient()) {
             transmission.hold();
         } else {
-            probe.doubt();
+            probe.doubt(inflow);
         }
     }
 
@@ -225,7 +225,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
                 reading(true);
             }
         } else {
-            probe.doubt();
+            probe.doubt(inflow);
         }
     }
 

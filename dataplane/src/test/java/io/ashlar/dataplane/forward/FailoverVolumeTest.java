@@ -179,6 +179,21 @@ class FailoverVolumeTest {
         assertEquals(List.of("write", "flush"), second.executed);
     }
 
+    @Test
+    void norForOneThatTakesItsLeaveUntilThen() {
+        List<Runnable> gate = new ArrayList<>();
+        volume.onResend(gate::add);
+        written(volume, 1);
+        first.lose();
+        ManualVolume second = manual();
+        find(route(second, 5, 0));
+
+        volume.leaving();
+        gate.getFirst().run();
+        assertEquals(List.of(), second.executed);
+        assertTrue(second.detached);
+    }
+
     /** It may have gone elsewhere, asked again there, and written something newer. */
     @Test
     void nothingIsAskedAgainForAClientThatSendsNoMore() {

@@ -62,7 +62,8 @@ record CacheLife(String bootId, String mount) {
     /** Its files name no disk. The mount table does, and {@code /sys/fs/btrfs/UUID/devices}. */
     private static String mountOfBtrfs(Path directory) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(FILE_SYSTEMS.resolve("btrfs"))) {
-            Path disk = Path.of(Files.getFileStore(directory).name()).toRealPath();
+            Path named = Path.of(Files.getFileStore(directory).name());
+            Path disk = Files.exists(named) ? named.toRealPath() : named; // a container lacks it
             for (Path used : all) {
                 if (Files.exists(used.resolve("devices/" + disk.getFileName()))) {
                     return "btrfs " + Files.getAttribute(used, "unix:ino");
