@@ -50,10 +50,6 @@ final class Client {
         return volume;
     }
 
-    long connection() {
-        return connection;
-    }
-
     List<Lane> lanes() {
         return lanes;
     }
