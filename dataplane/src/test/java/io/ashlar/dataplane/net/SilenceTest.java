@@ -77,6 +77,8 @@ class SilenceTest {
         Socket caller = rig.raw(rig.listen(0).address());
         caller.getOutputStream().write(Rig.hello());
         rig.far.awaitUp();
+        // Else writing the welcome may meet the reset, and reading only an end.
+        caller.getInputStream().readNBytes(welcome(1).length);
         caller.setSoLinger(true, 0);
         caller.close();
         String reason = rig.far.awaitDown();
