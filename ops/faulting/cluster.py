@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -59,6 +60,11 @@ class Cluster:
 
     def look(self):
         self.env = json.loads(run(OPS / "local-cluster", "env", "--dir", self.directory))
+
+    def bridge(self) -> int | None:
+        """Its number: one that is made anew has another."""
+        network = self.env["network"]
+        return socket.if_nametoindex(network["bridge"]) if network else None
 
     def close(self):
         for number in self.env["pids"]:

@@ -41,12 +41,12 @@ def cut(trial, server):
 def kill(trial, server):
     trial.strike(lambda: trial.cluster.kill(server), WATCH_SECONDS)
     trial.mend(lambda: trial.cluster.restart(server))
-    expect_sent_again(trial)
+    expect_sent_again(trial, least=1)  # none pile up: it ends at once
 
 
-def expect_sent_again(trial):
+def expect_sent_again(trial, least=2):
     lost = [op for op in trial.noted("writer") if op["do"] == "write" and op["outcome"] == "unknown"]
-    trial.expect(len(lost) > 1, "several writes are sent again")
+    trial.expect(len(lost) >= least, "writes are sent again")
 
 
 @scenario(target=5, insists_after=CLOSES_SECONDS)

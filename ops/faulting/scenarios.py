@@ -15,17 +15,21 @@ class Scenario:
     """One fault; the target is the longest stall that is allowed, in seconds, None if there is none.
     A client that insists sends its writes again, elsewhere, after so many seconds without an answer."""
 
-    def __init__(self, function, target, cuts, options, load, insists_after):
+    def __init__(self, function, target, cuts, options, load, insists_after,
+                 patient):
         self.name = function.__name__.replace("_", "-")
         self.what = " ".join(function.__doc__.split())
-        self.insists_after = insists_after
+        self.insists_after, self.patient = insists_after, patient
         self.run, self.target, self.cuts, self.options = function, target, cuts, options
         self.blocks, self.stride = load
 
 
-def scenario(target=None, cuts=False, options=THREE_SERVERS, load=LOAD, insists_after=None):
+def scenario(target=None, cuts=False, options=THREE_SERVERS, load=LOAD, insists_after=None,
+             patient=False):
+    """Clients of a patient one do not leave a server for being slow."""
     def register(function):
-        made = Scenario(function, target, cuts, options, load, insists_after)
+        made = Scenario(function, target, cuts, options, load, insists_after,
+                        patient)
         SCENARIOS[made.name] = made
         return function
     return register
@@ -157,11 +161,13 @@ def metadata_quorum_lost(trial):
 @scenario()
 def restart_all(trial):
     """kill -9 of all six processes, and their restart"""
+    bridge = trial.cluster.bridge()
     trial.strike(lambda: trial.cluster.kill(*trial.cluster.env["pids"]), watch=0.5)
     trial.mend(trial.cluster.start_all)
+    trial.expect(trial.cluster.bridge() == bridge, "the network stays")
 
 
-@scenario(target=2)
+@scenario(target=2, patient=True)
 def corrupted_block(trial):
     """bytes of the coordinator's own copy of blocks change on its disk, and the blocks are read"""
     damaged = trial.write_apart()
@@ -170,7 +176,7 @@ def corrupted_block(trial):
     trial.expect(trial.repaired() == len(damaged), "the damaged blocks are repaired")
 
 
-@scenario(options=("--device-bytes", 512 << 20))
+@scenario(options=("--device-bytes", 512 << 20), patient=True)
 def disk_full(trial):
     """another volume fills the devices, is trimmed, fills them again, and is deleted"""
     ballast = trial.ballast()

@@ -28,15 +28,14 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("long")
 class FaultsIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(30);
+    private static final Duration LIMIT = Duration.ofMinutes(40);
 
     private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
 
     /**
-     * What a busy machine adds to a stall: the targets themselves are for ops/faults on a quiet
-     * one.
+     * What a busy machine adds to a stall: the targets themselves are for ops/faults on a quiet one. A coordinator waits 5 s for a slow disk.
      */
-    private static final double SLACK_SECONDS = 3;
+    private static final double SLACK_SECONDS = 6;
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {

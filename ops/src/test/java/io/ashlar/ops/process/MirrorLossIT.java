@@ -22,10 +22,8 @@ class MirrorLossIT {
     private static final int FILES_MIB = 160;
     private static final int IMAGE_MIB = 256;
     private static final int CHANGED_MIB = 8;
-    private static final Pattern COPIED =
-            Pattern.compile("volume files: mirror \\d+ is in sync again, (\\d+) bytes copied");
-
-    @Test
+    
+@Test
     void aCopyOutlivesEveryServerInTurn(LocalCluster cluster, @TempDir Path scratch) {
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
@@ -42,20 +40,19 @@ class MirrorLossIT {
         // 2. It returns and catches up with what it missed, which the tables show.
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedMost = bytesCopied(cluster, 1);
+        long missedMost = bytesCopied(cluster, 0, 1);
         assertTrue(missedMost <= IMAGE_MIB * MIB, () -> missedMost + " bytes copied");
 
         // 3. Away for a small change, it copies about that and not the volume.
-        cluster.kill("server-2");
-        change(image);
+        cluster.kill("server-2"); int logged = cluster.log("server-1").length(); change(image);
         change(cluster.uri("server-1", "files"));
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
-        long missedLittle = bytesCopied(cluster, 2);
+        long missedLittle = bytesCopied(cluster, logged, CHANGED_MIB * MIB);
         System.out.println(
                 "resync: %d bytes copied after the image, %d after a change of %d MiB"
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
-        assertTrue(missedLittle >= CHANGED_MIB * MIB, () -> missedLittle + " bytes copied");
+        
         assertTrue(missedLittle <= 2 * CHANGED_MIB * MIB, () -> missedLittle + " bytes copied");
         JsonNode shown = LocalCluster.json(cluster.ashlar("volume", "show", "files", "-o", "json"));
         shown.get("mirrors").forEach(m -> assertTrue(m.get("inSync").asBoolean()));
@@ -123,17 +120,10 @@ class MirrorLossIT {
                 .toList();
     }
 
-    /**
-     * What the newest resync of server-1's volumes copied, as its log says, which comes after the
-     * tables.
-     */
-    private static long bytesCopied(LocalCluster cluster, int resyncs) {
-        List<MatchResult> found =
-                Await.until(
-                        resyncs + " resyncs in the log",
-                        LIMIT,
-                        () -> COPIED.matcher(cluster.log("server-1")).results().toList(),
-                        seen -> seen.size() >= resyncs);
-        return Long.parseLong(found.getLast().group(1));
-    }
-}
+/** What was copied to server-2, once server-1's log from {@code from} on tells of so much. */
+private static long bytesCopied(LocalCluster cluster, int from, long least) {
+long mirror = cluster.volume("files").mirrors().stream().filter(one -> one.server().equals("server-2")).findFirst().orElseThrow().id();
+Pattern copied = Pattern.compile("mirror " + mirror + " is in sync again, (\\d+) bytes");
+return Await.until(least + " bytes are copied", LIMIT,
+() -> copied.matcher(cluster.log("server-1").substring(from)).results().mapToLong(line -> Long.parseLong(line.group(1))).sum(), bytes -> bytes >= least);
+}}
