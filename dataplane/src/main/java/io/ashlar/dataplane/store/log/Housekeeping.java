@@ -44,6 +44,7 @@ final class Housekeeping {
     private long logBytes;
     private long lookedIn;
     private long progressAtCheckpoint;
+    private long vacatedAtCheckpoint;
 
     Housekeeping(
             Device device,
@@ -175,7 +176,9 @@ final class Housekeeping {
         }
         lookedIn = generation;
         long cost = (long) device.cache.dirty() * Blocks.SIZE;
-        return cost * CHEAP_PART <= logBytes && emptied() > 0;
+        // Maps lie among the blocks that they name: when those are overwritten, they move, too.
+        boolean frees = device.segments.vacated() != vacatedAtCheckpoint || emptied() > 0;
+        return cost * CHEAP_PART <= logBytes && frees;
     }
 
     private void gainSpace(double full) throws IOException {
@@ -203,6 +206,7 @@ final class Housekeeping {
     private void begin() {
         logBytes = 0;
         progressAtCheckpoint = progress();
+        vacatedAtCheckpoint = device.segments.vacated();
         checkpoint.begin();
     }
 }

@@ -52,6 +52,9 @@ final class Segments {
     /** The sum of {@link #live}. */
     private long liveBlocks;
 
+    /** How often a segment has lost its last live block. */
+    private long vacated;
+
     /** The sum of {@link #tail}. */
     private long tailBlocks;
 
@@ -292,7 +295,13 @@ final class Segments {
         if (at != 0) {
             live[of(at)] += change;
             liveBlocks += change;
+            vacated += live[of(at)] == 0 ? 1 : 0;
         }
+    }
+
+    /** Differs once another segment has lost its last live block. */
+    long vacated() {
+        return vacated;
     }
 
     /** Counts the blocks of a record that must be kept whole, or no longer. */
