@@ -27,6 +27,7 @@ import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -81,6 +82,7 @@ public final class StorageServer implements AutoCloseable {
             Deque<AutoCloseable> parts) {
         this.parts = parts;
         this.config = config;
+        Thread.ofPlatform().daemon().name("link").start(StorageServer::linkNativeCode);
         ClusterId cluster = clusterOf(client);
         ServerIdentity identity =
                 ServerIdentity.of(config.directory(), config.server(), cluster, client);
@@ -240,6 +242,12 @@ public final class StorageServer implements AutoCloseable {
             Closing.all(parts);
             throw e;
         }
+    }
+
+    /** Takes a tenth of a second, and the metadata group longer to answer. */
+    private static void linkNativeCode() {
+        Transport _ = Transport.best();
+        DirectoryFiles.link();
     }
 
     /** A group that was started a moment ago needs a leader first. */

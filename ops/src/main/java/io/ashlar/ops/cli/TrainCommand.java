@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 
 /**
- * {@code ashlar train}: runs every role, so that the JVM can write down (JEP 514, 515) what it
- * loaded, linked and called often. With that cache a metadata peer starts in half the time, and the
- * first takeover of a server, for which clients wait, is not the first that its JVM sees.
+ * {@code ashlar train}: runs every role, so that the JVM can write down (JEP 514) what it loaded
+ * and linked. With that cache a metadata peer starts in half the time, and the first takeover of a
+ * server, for which clients wait, is not the first that its JVM sees.
  */
 @Command(name = "train", hidden = true, description = "Starts, uses and ends a small cluster.")
 final class TrainCommand implements Runnable {

@@ -170,4 +170,13 @@ public final class DirectoryFiles implements DeviceFiles {
             HELD.remove(held);
         }
     }
+
+    /** Links the system calls ahead of their first use. */
+    public static void link() {
+        try {
+            int _ = NativeFile.PAGE;
+        } catch (LinkageError e) {
+            // who needs them does without, and says so
+        }
+    }
 }
