@@ -213,9 +213,10 @@ public final class MirrorHost {
                 device.submitPlugged(
                         mirror,
                         request,
+                        shard.loop(),
                         got -> {
                             devices.backlog().give(bytes);
-                            shard.loop().execute(() -> answer.accept(got));
+                            answer.accept(got);
                         });
             } else {
                 shard.loop().execute(() -> answer.accept(TOO_MUCH));

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -37,10 +38,11 @@ public interface DeviceStore extends AutoCloseable {
 
     /**
      * As {@link #submit}, but the device need not begin before {@link #unplug}: what comes together
-     * then shares a write, and a sync.
+     * then shares a write, a sync, and the task in which {@code at} runs the replies.
      */
-    default void submitPlugged(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        submit(mirror, request, reply);
+    default void submitPlugged(
+            MirrorId mirror, StoreRequest request, Executor at, Consumer<StoreAnswer> reply) {
+        submit(mirror, request, answer -> at.execute(() -> reply.accept(answer)));
     }
 
     /** Has the device begin with all that was submitted. */

@@ -479,14 +479,29 @@ final class DeviceCore {
         reply.accept(new StoreAnswer.Failed(code, message));
     }
 
-    /** Writes what was appended, answers it, and begins a sync if one is due. */
+    /** Writes what was appended, and answers it. */
     void flush() {
+        try {
+            if (failure.isEmpty()) {
+                reservation.extend();
+                answerAppended();
+            }
+        } catch (IOException | UncheckedIOException e) {
+            fail(e);
+        }
+    }
+
+    /** Whether somebody waits for a sync that {@link #goOn} will begin at once. */
+    boolean awaitsSync() {
+        return durability.awaited() && !busy();
+    }
+
+    /** After {@link #flush}: does a step of all long work, and begins a sync if one is due. */
+    void goOn() {
         if (failure.isPresent()) {
             return;
         }
         try {
-            reservation.extend();
-            answerAppended();
             work.step();
             long written = tail.takeWritten();
             // What waits for the memory of maps needs a checkpoint, and no space.
@@ -511,7 +526,7 @@ final class DeviceCore {
         appended.clear();
     }
 
-    /** Whether another {@link #flush} would find something to do without any new request. */
+    /** Whether another {@link #goOn} would find something to do without any new request. */
     boolean busy() {
         return failure.isEmpty()
                 && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsErrand()));

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.store.StoredMirror;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -54,6 +55,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     private final QuickReads quick;
     private final PendingByMirror pendingByMirror;
     private final Thread thread;
+    private final Completions completions;
 
     /** Begins to run a device that was just opened. */
     DeviceThread(Recovery.Opened opened, Surroundings surroundings, LogOptions options) {
@@ -71,6 +73,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         this.disk = new DiskReads(name + "-disk", options.readThreads());
         this.quick = core.quickReads(disk, this::queue);
         this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
+        this.completions = new Completions(thread);
     }
 
     void start() {
@@ -95,6 +98,11 @@ final class DeviceThread implements Errands, AutoCloseable {
             }
         }
         reply.accept(new StoreAnswer.Failed(ErrorCode.IO, name + " is closed"));
+    }
+
+    /** The same reply, run by {@code at} together with others. */
+    Consumer<StoreAnswer> runBy(Executor at, Consumer<StoreAnswer> reply) {
+        return answer -> completions.add(at, () -> reply.accept(answer));
     }
 
     void wake() {
@@ -137,7 +145,14 @@ final class DeviceThread implements Errands, AutoCloseable {
             tickedAt = now;
             carryOut(core::tick);
         }
+        completions.gather();
         carryOut(core::flush);
+        // A sync on the spot is short: one packet then says that it is written and durable.
+        if (!core.awaitsSync() || !syncsOnTheSpot()) {
+            carryOut(completions::deliver);
+        }
+        carryOut(core::goOn);
+        carryOut(completions::deliver);
         return !closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty();
     }
 
@@ -198,12 +213,16 @@ final class DeviceThread implements Errands, AutoCloseable {
     @Override
     public void sync(Errand errand) {
         errands++;
-        if (errand.small() && tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS)) {
+        if (errand.small() && syncsOnTheSpot()) {
             carryOut(errand, syncPace).run();
         } else {
             Pace pace = errand.small() ? syncPace : new Pace();
             syncs.execute(() -> tasks.add(carryOut(errand, pace)));
         }
+    }
+
+    private boolean syncsOnTheSpot() {
+        return tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS);
     }
 
     /** Runs it and returns what is then to be done on the device's thread. */

@@ -76,6 +76,11 @@ final class Durability {
         return syncs.counted();
     }
 
+    /** Whether somebody waits for one that could begin now. */
+    boolean awaited() {
+        return !running && !waiting.isEmpty();
+    }
+
     boolean running() {
         return running;
     }

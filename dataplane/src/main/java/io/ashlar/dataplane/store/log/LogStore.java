@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** A device in a directory, made by {@link DeviceFormat}, as a {@link DeviceStore}. */
@@ -107,13 +108,14 @@ public final class LogStore implements DeviceStore {
 
     @Override
     public void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        submitPlugged(mirror, request, reply);
+        thread.submit(mirror, request, reply);
         unplug();
     }
 
     @Override
-    public void submitPlugged(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        thread.submit(mirror, request, reply);
+    public void submitPlugged(
+            MirrorId mirror, StoreRequest request, Executor at, Consumer<StoreAnswer> reply) {
+        thread.submit(mirror, request, thread.runBy(at, reply));
     }
 
     @Override

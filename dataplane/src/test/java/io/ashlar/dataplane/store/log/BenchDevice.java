@@ -62,12 +62,13 @@ final class BenchDevice implements Errands {
 
     void flush() {
         core.flush();
+        core.goOn();
     }
 
     /** Does the sync that is under way, if any, and takes it in. */
     void sync() {
         Optional.ofNullable(syncs.poll()).ifPresent(this::carryOut);
-        core.flush();
+        flush();
     }
 
     /** What it says it has room for. */
@@ -87,7 +88,7 @@ final class BenchDevice implements Errands {
             if (i > 10_000) {
                 throw new AssertionError("no answer to " + request);
             }
-            core.flush();
+            flush();
             if (answers.isEmpty()) {
                 sync();
             }
@@ -99,14 +100,14 @@ final class BenchDevice implements Errands {
     void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             core.tick();
-            core.flush();
+            flush();
             finish();
         }
     }
 
     private void finish() {
         while (core.busy() || !syncs.isEmpty()) {
-            core.flush();
+            flush();
             sync();
         }
     }

@@ -38,9 +38,14 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -373,13 +378,36 @@ class LogStoreTest {
     @Test
     void whatIsPluggedIsDoneWhenItIsUnplugged() throws Exception {
         CompletableFuture<StoreAnswer> synced = new CompletableFuture<>();
-        store.submitPlugged(M1, write(1, 1, 10, payload(1, 3)), _ -> {});
-        store.submitPlugged(M1, new StoreRequest.Sync(), synced::complete);
+        store.submitPlugged(M1, write(1, 1, 10, payload(1, 3)), Runnable::run, _ -> {});
+        store.submitPlugged(M1, new StoreRequest.Sync(), Runnable::run, synced::complete);
 
         store.unplug();
 
         assertEquals(new StoreAnswer.Done(), synced.get(30, TimeUnit.SECONDS));
         assertEquals(payload(1, 3), asker.read(M1, range(10, 3)));
+    }
+
+    /** An answer of the device's thread submits them, so that all are in its next batch. */
+    @Test
+    void appendsOfOneBatchAreAnsweredInOneTaskInTheirOrder() throws InterruptedException {
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+        Executor loop = tasks::add;
+        List<Integer> answered = new ArrayList<>();
+        store.mirrors(_ -> {
+            for (int seq : List.of(1, 2, 3)) {
+                store.submitPlugged(
+                        M1,
+                        write(1, seq, seq, payload(seq, 1)),
+                        loop,
+                        _ -> {
+                            answered.add(seq);
+                            throw new IllegalStateException(
+                                    "planted: must not cost the next its answer");
+                        });
+            }
+        });
+        Objects.requireNonNull(tasks.poll(30, TimeUnit.SECONDS)).run();
+        assertEquals(List.of(1, 2, 3), answered);
     }
 
     /** Long before the device is short of space, or a checkpoint is due for recovery's sake. */

@@ -1,0 +1,61 @@
+package io.ashlar.dataplane.store.log;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hands answers to the threads that wait for them: those that were gathered in one task for each. A
+ * thread that is woken by the first of many would send a packet for each, and take the core from
+ * the device meanwhile.
+ */
+final class Completions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Completions.class);
+
+    private final Thread owner;
+    private final SequencedMap<Executor, List<Runnable>> gathered = new LinkedHashMap<>();
+    private boolean gathering;
+
+    /** Only {@code owner} gathers and delivers. */
+    Completions(Thread owner) {
+        this.owner = owner;
+    }
+
+    /** Has {@code at} run an answer; from any thread. */
+    void add(Executor at, Runnable answer) {
+        if (Thread.currentThread().equals(owner) && gathering) {
+            gathered.computeIfAbsent(at, _ -> new ArrayList<>()).add(answer);
+        } else {
+            at.execute(answer);
+        }
+    }
+
+    /** The owner's answers wait for {@link #deliver}. */
+    void gather() {
+        gathering = true;
+    }
+
+    /** Hands them over in their order, and gathers no more. */
+    void deliver() {
+        gathering = false;
+        while (!gathered.isEmpty()) {
+            Map.Entry<Executor, List<Runnable>> next = gathered.pollFirstEntry();
+            next.getKey().execute(() -> next.getValue().forEach(Completions::run));
+        }
+    }
+
+    /** One mirror's fault must not cost the others their answers. */
+    private static void run(Runnable answer) {
+        try {
+            answer.run();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("an answer of a device was not taken", e);
+        }
+    }
+}
