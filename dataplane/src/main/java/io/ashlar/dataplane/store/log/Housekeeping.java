@@ -42,7 +42,7 @@ final class Housekeeping {
 
     private int cleared;
     private long logBytes;
-    private long lookedIn;
+
     private long progressAtCheckpoint;
     private long vacatedAtCheckpoint;
 
@@ -165,20 +165,14 @@ final class Housekeeping {
     }
 
     /**
-     * Whether a checkpoint would free a segment at little cost; looks once in each segment. The
-     * page cache still has that one's memory, and writing there costs a third of writing to new
-     * memory.
+     * Whether a checkpoint would free a segment at little cost. The page cache still has that one's
+     * memory, and writing there costs a third of writing to new memory. Maps that lie there are no
+     * obstacle: they name blocks beside them, and move when those are overwritten.
      */
     private boolean recycles() {
-        long generation = tail.position().generation();
-        if (generation == lookedIn || logBytes < checkpointBytes / EARLIEST_PART) {
-            return false;
-        }
-        lookedIn = generation;
         long cost = (long) device.cache.dirty() * Blocks.SIZE;
-        // Maps lie among the blocks that they name: when those are overwritten, they move, too.
-        boolean frees = device.segments.vacated() != vacatedAtCheckpoint || emptied() > 0;
-        return cost * CHEAP_PART <= logBytes && frees;
+        return device.segments.vacated() != vacatedAtCheckpoint
+                && logBytes >= Math.max(checkpointBytes / EARLIEST_PART, cost * CHEAP_PART);
     }
 
     private void gainSpace(double full) throws IOException {
