@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +18,7 @@ final class Completions {
     private static final Logger LOG = LoggerFactory.getLogger(Completions.class);
 
     private final Thread owner;
-    private final SequencedMap<Executor, List<Runnable>> gathered = new LinkedHashMap<>();
+    private final Map<Executor, List<Runnable>> gathered = new LinkedHashMap<>();
     private boolean gathering;
 
     /** Only {@code owner} gathers and delivers. */
@@ -44,13 +43,12 @@ final class Completions {
     /** Hands them over in their order, and gathers no more. */
     void deliver() {
         gathering = false;
-        while (!gathered.isEmpty()) {
-            Map.Entry<Executor, List<Runnable>> next = gathered.pollFirstEntry();
-            next.getKey().execute(() -> next.getValue().forEach(Completions::run));
-        }
+        gathered.forEach(
+                (at, answers) -> run(() -> at.execute(() -> answers.forEach(Completions::run))));
+        gathered.clear();
     }
 
-    /** One mirror's fault must not cost the others their answers. */
+    /** One receiver's fault must not cost the others their answers. */
     private static void run(Runnable answer) {
         try {
             answer.run();

@@ -102,7 +102,12 @@ final class DeviceThread implements Errands, AutoCloseable {
 
     /** The same reply, run by {@code at} together with others. */
     Consumer<StoreAnswer> runBy(Executor at, Consumer<StoreAnswer> reply) {
-        return answer -> completions.add(at, () -> reply.accept(answer));
+        return answer -> {
+            completions.add(at, () -> reply.accept(answer));
+            if (answer instanceof StoreAnswer.Failed && Thread.currentThread().equals(thread)) {
+                completions.deliver(); // the disk may hang while its failure is noted
+            }
+        };
     }
 
     void wake() {

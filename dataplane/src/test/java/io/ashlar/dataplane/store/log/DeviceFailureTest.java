@@ -21,6 +21,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,7 +81,39 @@ class DeviceFailureTest {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("64MiB"));
     }
 
+    @Test
+    void aFailureIsAnsweredThoughTheDiskHangsAfterwards() throws Exception {
+        CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
+        FaultyFiles.Fault hanging =
+                new FaultyFiles.Fault() {
+                    @Override
+                    public void write(String name, DeviceFile file, ByteBuffer source, long at)
+                            throws IOException {
+                        if (readOnly && !name.equals(Device.LOG)) {
+                            answer.join();
+                        }
+                        fault.write(name, file, source, at);
+                    }
+                };
+        try (LogStore store = open(hanging)) {
+            new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
+            readOnly = true;
+            store.submitPlugged(
+                    Samples.M1,
+                    Samples.write(1, 1, 0, Samples.payload(1, 1)),
+                    Runnable::run,
+                    answer::complete);
+            store.unplug();
+            assertInstanceOf(
+                    StoreAnswer.Failed.class, answer.orTimeout(30, TimeUnit.SECONDS).get());
+        }
+    }
+
     private LogStore open() throws IOException {
+        return open(fault);
+    }
+
+    private LogStore open(FaultyFiles.Fault fault) throws IOException {
         return LogStore.open(
                 new FaultyFiles(DirectoryFiles.hold(directory), fault),
                 Samples.CLUSTER,
