@@ -34,9 +34,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -62,7 +62,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
-    private static final long RECONNECT_MILLIS = 250;
+    /** Between the looks of a peer that knows no leader. */
+    private static final long LEADERLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Between those of a follower: an election timeout. */
+    private static final long FOLLOWING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A look that fails again for the same reason is no news for a minute. */
     private static final long TOLD_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -92,7 +96,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             new ProcessProbe(ProcessProbe::connect, Thread::startVirtualThread);
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
-    private final ScheduledExecutorService ticker;
+    private final ExecutorService ticker;
+    private final Semaphore urged = new Semaphore(0);
     private final PeerReconnect peerReconnect;
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed = Observed.NOTHING;
@@ -121,7 +126,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                                         : inquiry.level(peer),
                         Thread::startVirtualThread);
         this.ticker =
-                Executors.newSingleThreadScheduledExecutor(
+                Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
         this.peerReconnect =
                 new PeerReconnect(this::others, this::led, PeerReconnect::listens, this::reconnect);
@@ -133,18 +138,36 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             tables = Optional.of(live);
         }
         server = Optional.of(running);
-        long every = config.sessionTerm().toNanos() / LOOKS;
-        var _ = ticker.scheduleWithFixedDelay(this::tick, 0, every, TimeUnit.NANOSECONDS);
-        var _ =
-                ticker.scheduleWithFixedDelay(
-                        this::findPeers, 0, RECONNECT_MILLIS, TimeUnit.MILLISECONDS);
+        ticker.execute(this::lookUntilClosed);
     }
 
-    private void findPeers() {
+    private void lookUntilClosed() {
+        try {
+            while (!ticker.isShutdown()) {
+                urged.drainPermits();
+                tick();
+                boolean _ = urged.tryAcquire(findPeers(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private long pauseNanos() {
+        if (division().filter(DivisionInfo::isLeader).isPresent()) {
+            return Math.min(FOLLOWING_NANOS, config.sessionTerm().toNanos() / LOOKS);
+        }
+        return led() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
+    }
+
+    /** Returns the nanoseconds until the next look. */
+    private long findPeers() {
         try {
             peerReconnect.look();
+            return pauseNanos();
         } catch (RuntimeException | Error e) { // thrown on, it would be the last look
             LOG.error("{}: looking for the other peers failed", config.id(), e);
+            return LEADERLESS_NANOS;
         }
     }
 
@@ -200,11 +223,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public void begin() {
-        try {
-            ticker.execute(this::tick);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("closing, so leading no more", e);
-        }
+        urged.release();
     }
 
     @Override
@@ -285,13 +304,14 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private synchronized List<Command> due() {
+        if (!leads()) {
+            tell();
+            observed = Observed.NOTHING;
+            return tables.orElseThrow().read(this::watch);
+        }
         boolean planning = looks++ % LOOKS_A_PLAN == 0;
         if (planning) {
             tell();
-        }
-        if (!leads()) {
-            observed = Observed.NOTHING;
-            return planning ? tables.orElseThrow().read(this::watch) : List.of();
         }
         long term = division().orElseThrow().getCurrentTerm();
         if (term != ledTerm) {

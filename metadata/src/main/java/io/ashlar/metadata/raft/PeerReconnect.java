@@ -48,7 +48,7 @@ final class PeerReconnect {
         this.reconnect = reconnect;
     }
 
-    /** To be called several times an election timeout. */
+    /** To be called several times an election timeout while nobody leads. */
     void look() {
         if (led.getAsBoolean()) {
             away.clear();
