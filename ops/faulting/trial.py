@@ -83,16 +83,18 @@ class Trial:
         for _, mirror, event in reversed(events):
             (members.add if event == "leaves" else members.discard)(mirror)
             counts.append(len(members))
-        whole = min(counts) >= mirrors or self.excused(volume)
+        whole = min(counts) >= mirrors - len(self.late(volume))
         self.expect(len(events) >= 2 and whole,
                     f"{volume} moves and has {mirrors} mirrors in sync throughout ({events})")
 
-    def excused(self, volume: str) -> bool:
-        """Quick runs are for busy machines, where a mirror may answer late.
-        It leaves then, and rightly so."""
-        return self.quick and bool(self.cluster.logged(
-            rf"volume {volume}: mirror \d+ leaves the in-sync set: "
-            "it (does not answer|is slow)"))
+    def late(self, volume: str) -> set[int]:
+        """Mirrors that have left for answering late. Only quick runs excuse
+        them: those are for busy machines."""
+        found = self.cluster.logged(
+            rf"volume {volume}: mirror (\d+) leaves the in-sync set: "
+            "it (?:does not answer|is slow)", self.log_sizes)
+        self.more.setdefault("lateMirrors", []).extend(found)
+        return set(map(int, found)) if self.quick else set()
 
     def expect_coordinator_stays(self):
         now = self.cluster.volume(self.volume)
@@ -106,8 +108,11 @@ class Trial:
     def expect_unchanged(self):
         """The volume is where it was, with the mirrors that it had."""
         self.expect_coordinator_stays()
-        now = self.cluster.volume(self.volume)["extents"]
-        self.expect(now == self.shown["extents"] or self.excused(self.volume),
+        now, = self.cluster.volume(self.volume)["extents"]
+        before, = self.shown["extents"]
+        late = self.late(self.volume)
+        differ = set(now["inSync"]) ^ set(before["inSync"])
+        self.expect(differ <= late if late else now == before,
                     "the volume's in-sync set is what it was")
 
     def expect_moved(self):
@@ -257,8 +262,8 @@ class Trial:
             # First, so that its server coordinates.
             until("the first writes", lambda: self.noted("writer"), 30)
             reader = self.client("reader", "--read", "--pace", 0.01, first="server-2")
-            self.shown = self.cluster.volume(self.volume)
             self.log_sizes = self.cluster.log_sizes()
+            self.shown = self.cluster.await_in_sync(self.volume)
             self.scenario.run(self)
             mended = time.monotonic_ns()
             time.sleep(1)

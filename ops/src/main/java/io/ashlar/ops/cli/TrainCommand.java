@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
 /**
  * {@code ashlar train}: runs every role, so that the JVM can write down (JEP 514) what it loaded
  * and linked. With that cache a metadata peer starts in half the time, and the first takeover of a
- * server, for which clients wait, is not the first that its JVM sees.
+ * server, for which clients wait, loads no classes from jars.
  */
 @Command(name = "train", hidden = true, description = "Starts, uses and ends a small cluster.")
 final class TrainCommand implements Runnable {

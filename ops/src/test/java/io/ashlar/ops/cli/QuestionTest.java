@@ -1,6 +1,5 @@
 package io.ashlar.ops.cli;
 
-import org.junit.jupiter.api.BeforeAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,13 +50,17 @@ class QuestionTest {
     }
 
     /** Loading the commands is no part of how long one waits. */
-@BeforeAll
-static void load() throws IOException {
-try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-String _ = ask("status", new HostPort("127.0.0.1", frozen.getLocalPort()));
-}}
+    @BeforeAll
+    static void load() throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String _ = ask("status", new HostPort("127.0.0.1", frozen.getLocalPort()));
+        }
+    }
 
-@ParameterizedTest @ValueSource( strings = { "status",
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "status",
                 "volume list",
                 "server list",
                 "volume show v",

@@ -33,7 +33,8 @@ class FaultsIT {
     private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
 
     /**
-     * What a busy machine adds to a stall: the targets themselves are for ops/faults on a quiet one. A coordinator waits 5 s for a slow disk.
+     * What a busy machine adds to a stall: the targets themselves are for ops/faults on a quiet
+     * one. A coordinator waits 5 s for a slow disk.
      */
     private static final double SLACK_SECONDS = 6;
 

@@ -7,7 +7,6 @@ import io.ashlar.ops.report.VolumeReport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,8 +21,8 @@ class MirrorLossIT {
     private static final int FILES_MIB = 160;
     private static final int IMAGE_MIB = 256;
     private static final int CHANGED_MIB = 8;
-    
-@Test
+
+    @Test
     void aCopyOutlivesEveryServerInTurn(LocalCluster cluster, @TempDir Path scratch) {
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
@@ -44,7 +43,9 @@ class MirrorLossIT {
         assertTrue(missedMost <= IMAGE_MIB * MIB, () -> missedMost + " bytes copied");
 
         // 3. Away for a small change, it copies about that and not the volume.
-        cluster.kill("server-2"); int logged = cluster.log("server-1").length(); change(image);
+        cluster.kill("server-2");
+        int logged = cluster.log("server-1").length();
+        change(image);
         change(cluster.uri("server-1", "files"));
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
@@ -52,7 +53,7 @@ class MirrorLossIT {
         System.out.println(
                 "resync: %d bytes copied after the image, %d after a change of %d MiB"
                         .formatted(missedMost, missedLittle, CHANGED_MIB));
-        
+
         assertTrue(missedLittle <= 2 * CHANGED_MIB * MIB, () -> missedLittle + " bytes copied");
         JsonNode shown = LocalCluster.json(cluster.ashlar("volume", "show", "files", "-o", "json"));
         shown.get("mirrors").forEach(m -> assertTrue(m.get("inSync").asBoolean()));
@@ -120,10 +121,23 @@ class MirrorLossIT {
                 .toList();
     }
 
-/** What was copied to server-2, once server-1's log from {@code from} on tells of so much. */
-private static long bytesCopied(LocalCluster cluster, int from, long least) {
-long mirror = cluster.volume("files").mirrors().stream().filter(one -> one.server().equals("server-2")).findFirst().orElseThrow().id();
-Pattern copied = Pattern.compile("mirror " + mirror + " is in sync again, (\\d+) bytes");
-return Await.until(least + " bytes are copied", LIMIT,
-() -> copied.matcher(cluster.log("server-1").substring(from)).results().mapToLong(line -> Long.parseLong(line.group(1))).sum(), bytes -> bytes >= least);
-}}
+    /** What was copied to server-2, once server-1's log from {@code from} on tells of so much. */
+    private static long bytesCopied(LocalCluster cluster, int from, long least) {
+        long mirror =
+                cluster.volume("files").mirrors().stream()
+                        .filter(one -> one.server().equals("server-2"))
+                        .findFirst()
+                        .orElseThrow()
+                        .id();
+        Pattern copied = Pattern.compile("mirror " + mirror + " is in sync again, (\\d+) bytes");
+        return Await.until(
+                least + " bytes are copied",
+                LIMIT,
+                () ->
+                        copied.matcher(cluster.log("server-1").substring(from))
+                                .results()
+                                .mapToLong(line -> Long.parseLong(line.group(1)))
+                                .sum(),
+                bytes -> bytes >= least);
+    }
+}

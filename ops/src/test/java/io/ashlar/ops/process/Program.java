@@ -137,8 +137,9 @@ final class Program implements AutoCloseable {
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroy(); // a script then ends what it has started
-boolean _ = process.waitFor(1, TimeUnit.MINUTES);
-process.destroyForcibly(); fail(command + " still runs after " + limit + ": " + output());
+                boolean _ = process.waitFor(1, TimeUnit.MINUTES);
+                process.destroyForcibly();
+                fail(command + " still runs after " + limit + ": " + output());
             }
             return process.exitValue();
         } catch (InterruptedException e) {
