@@ -27,7 +27,6 @@ import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.store.StoredMirror;
-import io.ashlar.dataplane.store.file.DirectoryFiles;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -247,7 +246,7 @@ public final class StorageServer implements AutoCloseable {
     /** Takes a tenth of a second, and the metadata group longer to answer. */
     private static void linkNativeCode() {
         Transport _ = Transport.best();
-        DirectoryFiles.link();
+        LogStore.link();
     }
 
     /** A group that was started a moment ago needs a leader first. */

@@ -106,6 +106,11 @@ public final class LogStore implements DeviceStore {
         return thread.core().failure().map(StoreAnswer.Failed::message);
     }
 
+    /** Links the system calls of devices, so that the first one opens sooner. */
+    public static void link() {
+        DirectoryFiles.link();
+    }
+
     @Override
     public void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
         thread.submit(mirror, request, reply);
