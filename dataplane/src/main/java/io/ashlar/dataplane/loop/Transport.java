@@ -2,6 +2,7 @@ package io.ashlar.dataplane.loop;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -16,8 +17,10 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.util.concurrent.Executor;
 
 /**
  * The kinds of event loops. Linux' own is preferred: waking a loop of the JDK's selector from
@@ -63,7 +66,12 @@ public enum Transport {
                     case EPOLL -> EpollIoHandler.newFactory();
                     case NIO -> NioIoHandler.newFactory();
                 };
-        return new MultiThreadIoEventLoopGroup(count, handlers);
+        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("loop"), handlers) {
+            @Override
+            protected IoEventLoop newChild(Executor threads, IoHandlerFactory io, Object... none) {
+                return new GuardedLoop(this, threads, io);
+            }
+        };
     }
 
     /** Channels that connect over TCP. */

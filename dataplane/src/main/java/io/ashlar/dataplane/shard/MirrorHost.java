@@ -40,13 +40,15 @@ public final class MirrorHost {
     private final Shard shard;
     private final Local local;
     private final Devices devices;
+    private final LoopLender lender;
     private final Map<MirrorId, Hosted> mirrors = new HashMap<>();
     private final Map<Long, ReplyPath> paths = new HashMap<>();
     private final Map<ReplyPath, Long> numbers = new HashMap<>();
     private final List<DeviceStore> plugged = new ArrayList<>();
     private long nextPath = 1;
 
-    MirrorHost(Shard shard, Local local, Devices devices) {
+    MirrorHost(Shard shard, Local local, Devices devices, LoopLender lender) {
+        this.lender = lender;
         this.shard = shard;
         this.local = local;
         this.devices = devices;
@@ -84,6 +86,7 @@ public final class MirrorHost {
     }
 
     void received(ReplyPath path, ToMirror message) {
+        lender.saw(message.request());
         Hosted hosted = mirrors.get(message.mirror());
         if (message.request() instanceof MirrorRequest.Fence fence) {
             if (hosted == null || !hosted.device().device().equals(fence.device())) {
@@ -162,8 +165,13 @@ public final class MirrorHost {
         }
     }
 
+    /** Several devices work side by side, on their own threads. */
     private void unplug() {
-        plugged.forEach(DeviceStore::unplug);
+        if (plugged.size() == 1) {
+            plugged.getFirst().unplug(lender);
+        } else {
+            plugged.forEach(DeviceStore::unplug);
+        }
         plugged.clear();
     }
 

@@ -52,6 +52,7 @@ public final class Shard implements AutoCloseable {
     private final ControlPlane control;
 
     private final Ticker ticker;
+    private final LoopLender lender;
 
     /**
      * An idle shard.
@@ -73,7 +74,8 @@ public final class Shard implements AutoCloseable {
         this.local = local;
         this.control = control;
         this.ticker = new Ticker(loop, this::tick);
-        this.mirrors = new MirrorHost(this, local, devices);
+        this.lender = new LoopLender(loop);
+        this.mirrors = new MirrorHost(this, local, devices, lender);
         this.links = new Links(this, index, peers);
         this.leases = new Leases(local, new Port(), control, new LeaseLog(notes));
         this.readers = new SnapshotReaders(this);
@@ -202,6 +204,7 @@ public final class Shard implements AutoCloseable {
 
         @Override
         public void send(ServerId server, ToHolder message) {
+            lender.sawAnother();
             links.send(server, message);
         }
 
@@ -270,6 +273,7 @@ public final class Shard implements AutoCloseable {
      */
     void send(ServerId server, ToMirror message) {
         wake();
+        lender.saw(message.request());
         if (server.equals(local.server())) {
             Shard there = beside.flatMap(all -> all.of(message)).orElse(this);
             ReplyPath back = new ReplyPath.Here(this);

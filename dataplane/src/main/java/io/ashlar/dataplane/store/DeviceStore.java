@@ -48,6 +48,11 @@ public interface DeviceStore extends AutoCloseable {
     /** Has the device begin with all that was submitted. */
     default void unplug() {}
 
+    /** The same, but the device may borrow the caller's thread. */
+    default void unplug(Lender lender) {
+        unplug();
+    }
+
     /** Syncs, notes a clean stop, and lets the device go. Requests still under way are answered. */
     @Override
     void close();

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,32 +18,26 @@ final class Completions {
 
     private static final Logger LOG = LoggerFactory.getLogger(Completions.class);
 
-    private final Thread owner;
     private final Map<Executor, List<Runnable>> gathered = new LinkedHashMap<>();
-    private boolean gathering;
-
-    /** Only {@code owner} gathers and delivers. */
-    Completions(Thread owner) {
-        this.owner = owner;
-    }
+    private volatile @Nullable Thread gatherer;
 
     /** Has {@code at} run an answer; from any thread. */
     void add(Executor at, Runnable answer) {
-        if (Thread.currentThread().equals(owner) && gathering) {
+        if (Thread.currentThread().equals(gatherer)) {
             gathered.computeIfAbsent(at, _ -> new ArrayList<>()).add(answer);
         } else {
             at.execute(answer);
         }
     }
 
-    /** The owner's answers wait for {@link #deliver}. */
+    /** This thread's answers wait until it calls {@link #deliver}; one thread at a time. */
     void gather() {
-        gathering = true;
+        gatherer = Thread.currentThread();
     }
 
     /** Hands them over in their order, and gathers no more. */
     void deliver() {
-        gathering = false;
+        gatherer = null;
         gathered.forEach(
                 (at, answers) -> run(() -> at.execute(() -> answers.forEach(Completions::run))));
         gathered.clear();

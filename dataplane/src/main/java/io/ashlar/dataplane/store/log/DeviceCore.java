@@ -27,9 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A device without threads. {@link #submit} takes requests in order, {@link #flush} writes what
- * they appended and answers; both run on the device's one thread, as do the ends of its errands.
- * Once a write or sync fails the device has failed: whatever waits and every later request is
- * answered so.
+ * they appended and answers; one thread at a time runs them, and the ends of its errands. Once a
+ * write or sync fails the device has failed: whatever waits and every later request is answered so.
  */
 final class DeviceCore {
 
@@ -530,6 +529,11 @@ final class DeviceCore {
     boolean busy() {
         return failure.isEmpty()
                 && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsErrand()));
+    }
+
+    /** Whether the next {@link #goOn} has neither long work to go on with, nor to clean. */
+    boolean atEase() {
+        return !busy() && parked.isEmpty() && !space.isShort();
     }
 
     /** Whether requests wait for something that is written meanwhile. */

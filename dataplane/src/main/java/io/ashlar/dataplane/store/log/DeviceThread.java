@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.store.Lender;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The threads of a device: one that owns its state, one that syncs, a few that read. Short reads
  * pass them by where they can ({@link QuickReads}). The owner takes all that waits, at most a
- * bound, does it, and flushes once: the more comes in, the more shares a write.
+ * bound, does it, and flushes once: the more comes in, the more shares a write. While it sleeps, a
+ * {@link Lender} may take a light turn in its place.
  */
 final class DeviceThread implements Errands, AutoCloseable {
 
@@ -30,6 +33,9 @@ final class DeviceThread implements Errands, AutoCloseable {
     /** Longer than a read from the page cache, shorter than one from any disk. */
     private static final long QUICK_READ_NANOS = 12_000;
 
+    /** Longer than a few blocks take to reach the page cache. */
+    private static final long QUICK_WRITE_NANOS = 250_000;
+
     /** So long may other requests wait for a sync that another one asked for. */
     private static final long QUICK_SYNC_NANOS = 1_000_000;
 
@@ -38,10 +44,13 @@ final class DeviceThread implements Errands, AutoCloseable {
         void run();
     }
 
+    private static final Task NOTHING = () -> {};
+
     private final Inbox<Task> tasks = new Inbox<>();
     private final Object gate = new Object();
     private final List<Task> batch = new ArrayList<>(BATCH);
     private final Pace readPace = new Pace();
+    private final Pace writePace = new Pace();
     private final Pace syncPace = new Pace();
     private final ExecutorService syncs;
     private final ExecutorService reads;
@@ -55,7 +64,15 @@ final class DeviceThread implements Errands, AutoCloseable {
     private final QuickReads quick;
     private final PendingByMirror pendingByMirror;
     private final Thread thread;
-    private final Completions completions;
+    private final Completions completions = new Completions();
+
+    /** Who holds it owns the device's state. */
+    private final ReentrantLock owner = new ReentrantLock();
+
+    /** A hint: a lost update among threads has one turn taken by the wrong one. */
+    private volatile Load load = Load.NONE;
+
+    private boolean ownerHasTime;
 
     /** Begins to run a device that was just opened. */
     DeviceThread(Recovery.Opened opened, Surroundings surroundings, LogOptions options) {
@@ -73,7 +90,6 @@ final class DeviceThread implements Errands, AutoCloseable {
         this.disk = new DiskReads(name + "-disk", options.readThreads());
         this.quick = core.quickReads(disk, this::queue);
         this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
-        this.completions = new Completions(thread);
     }
 
     void start() {
@@ -93,7 +109,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         synchronized (gate) {
             if (accepting) {
                 Consumer<StoreAnswer> counted = pendingByMirror.counted(mirror, request, reply);
-                tasks.leave(() -> core.submit(mirror, request, counted));
+                leave(mirror, request, counted);
                 return;
             }
         }
@@ -104,7 +120,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     Consumer<StoreAnswer> runBy(Executor at, Consumer<StoreAnswer> reply) {
         return answer -> {
             completions.add(at, () -> reply.accept(answer));
-            if (answer instanceof StoreAnswer.Failed && Thread.currentThread().equals(thread)) {
+            if (answer instanceof StoreAnswer.Failed && owner.isHeldByCurrentThread()) {
                 completions.deliver(); // the disk may hang while its failure is noted
             }
         };
@@ -117,7 +133,13 @@ final class DeviceThread implements Errands, AutoCloseable {
     }
 
     private void queue(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        tasks.add(() -> core.submit(mirror, request, reply));
+        leave(mirror, request, reply);
+        tasks.wake();
+    }
+
+    private void leave(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
+        tasks.leave(() -> core.submit(mirror, request, reply));
+        load = load.and(request);
     }
 
     void mirrors(Consumer<List<StoredMirror>> reply) {
@@ -136,36 +158,113 @@ final class DeviceThread implements Errands, AutoCloseable {
         }
     }
 
+    /** As {@link #wake}, but the lender takes a turn that is going to be short. */
+    void borrowOrWake(Lender lender) {
+        if (tasks.isEmpty()) {
+            return;
+        }
+        Load next = load;
+        boolean hasTime = lender.hasTime();
+        boolean isShort =
+                next.isLight()
+                        && writePace.below(QUICK_WRITE_NANOS)
+                        && (!next.syncs() || (hasTime && syncPace.below(QUICK_SYNC_NANOS)));
+        if (!isShort || !tasks.isAwaited() || !lender.lend(() -> borrowedTurn(hasTime))) {
+            wake();
+        }
+    }
+
+    private void borrowedTurn(boolean hasTime) {
+        if (!load.isLight() || !owner.tryLock()) {
+            wake();
+            return;
+        }
+        try {
+            if (!closing && core.atEase()) {
+                turn(hasTime, NOTHING);
+            }
+            if (closing || core.busy()) {
+                tasks.leave(NOTHING); // the device's thread goes on with it
+            }
+        } finally {
+            owner.unlock();
+            wake();
+        }
+    }
+
     private void run() {
-        while (turn()) {}
-        end();
+        owner.lock();
+        try {
+            while (ownTurn()) {}
+            end();
+        } finally {
+            owner.unlock();
+        }
     }
 
     /** False once the device is closed, and nothing is left to do. */
-    private boolean turn() {
-        take();
-        batch.forEach(this::carryOut);
+    private boolean ownTurn() {
+        rest();
+        turn(/* hasTime= */ true, this::tick);
+        return !closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty();
+    }
+
+    private void rest() {
+        if (core.busy() || !tasks.isEmpty()) {
+            return;
+        }
+        // Reads that end wake nobody: what they leave to do has time.
+        long nanos = errands > 0 || closing ? LAZY_NANOS : TICK_NANOS;
+        owner.unlock();
+        try {
+            tasks.await(nanos);
+        } finally {
+            owner.lock();
+        }
+    }
+
+    private void tick() {
         long now = System.nanoTime();
         if (now - tickedAt >= TICK_NANOS && !closing) {
             tickedAt = now;
-            carryOut(core::tick);
+            core.tick();
         }
-        completions.gather();
-        carryOut(core::flush);
-        // A sync on the spot is short: one packet then says that it is written and durable.
-        if (!core.awaitsSync() || !syncsOnTheSpot()) {
+    }
+
+    private void turn(boolean hasTime, Task afterRequests) {
+        ownerHasTime = hasTime;
+        try {
+            write(afterRequests);
+            // A sync on the spot is short: one packet then says that it is written and durable.
+            if (!core.awaitsSync() || !syncsOnTheSpot()) {
+                carryOut(completions::deliver);
+            }
+            carryOut(core::goOn);
+        } finally {
+            batch.clear();
             carryOut(completions::deliver);
         }
-        carryOut(core::goOn);
-        carryOut(completions::deliver);
-        return !closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty();
+    }
+
+    private void write(Task afterRequests) {
+        Load taken = load;
+        load = Load.NONE;
+        long start = System.nanoTime();
+        tasks.drainTo(batch, BATCH);
+        batch.forEach(this::carryOut);
+        carryOut(afterRequests);
+        completions.gather();
+        carryOut(core::flush);
+        if (taken.isLight() && taken.blocks() > 0) {
+            writePace.took(System.nanoTime() - start);
+        }
     }
 
     /** If an invariant breaks nothing here is to be trusted any more, and nobody waits for it. */
     private void carryOut(Task task) {
         try {
             task.run();
-        } catch (RuntimeException | OutOfMemoryError e) {
+        } catch (RuntimeException | Error e) {
             core.fail(e);
         }
     }
@@ -173,15 +272,6 @@ final class DeviceThread implements Errands, AutoCloseable {
     private void beginClosing() {
         quick.awaitLast();
         closing = true;
-    }
-
-    private void take() {
-        batch.clear();
-        if (!core.busy()) {
-            // Reads that end wake nobody: what they leave to do has time.
-            tasks.await(errands > 0 || closing ? LAZY_NANOS : TICK_NANOS);
-        }
-        tasks.drainTo(batch, BATCH);
     }
 
     private void end() {
@@ -227,7 +317,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     }
 
     private boolean syncsOnTheSpot() {
-        return tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS);
+        return ownerHasTime && tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS);
     }
 
     /** Runs it and returns what is then to be done on the device's thread. */
@@ -235,7 +325,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         long start = System.nanoTime();
         try {
             errand.run();
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        } catch (IOException | RuntimeException | Error e) {
             return () -> {
                 errands--;
                 core.endWith(errand, e);
@@ -246,22 +336,6 @@ final class DeviceThread implements Errands, AutoCloseable {
             errands--;
             core.end(errand);
         };
-    }
-
-    /** How long something takes of late: a running mean that several threads feed. */
-    private static final class Pace {
-
-        private volatile long mean = Long.MAX_VALUE;
-
-        void took(long nanos) {
-            long before = mean;
-            // A lost update among threads costs one sample.
-            mean = before == Long.MAX_VALUE ? nanos : before + (nanos - before) / 8;
-        }
-
-        boolean below(long nanos) {
-            return mean < nanos;
-        }
     }
 
     /** Returns when everything submitted before is answered and the device is closed. */

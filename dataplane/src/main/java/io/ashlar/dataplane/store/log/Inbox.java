@@ -40,14 +40,21 @@ final class Inbox<T> {
     /** Returns once there is something, or after {@code nanos}; on the one thread that takes. */
     void await(long nanos) {
         long start = System.nanoTime();
-        while (waiting.isEmpty() && System.nanoTime() - start < nanos) {
+        for (long left = nanos;
+                waiting.isEmpty() && left > 0;
+                left = nanos - (System.nanoTime() - start)) {
             asleep = Thread.currentThread();
             // Whoever added before it saw us asleep is seen here.
             if (waiting.isEmpty()) {
-                LockSupport.parkNanos(this, nanos);
+                LockSupport.parkNanos(this, left);
             }
             asleep = null;
         }
+    }
+
+    /** Whether the thread sleeps. */
+    boolean isAwaited() {
+        return asleep != null;
     }
 
     boolean isEmpty() {
@@ -59,7 +66,7 @@ final class Inbox<T> {
         return waiting.poll();
     }
 
-    /** Moves what is there, at most {@code limit}, in order. */
+    /** Moves what is there, at most {@code limit}, in order; one thread at a time. */
     void drainTo(List<T> target, int limit) {
         while (target.size() < limit) {
             T task = waiting.poll();

@@ -7,6 +7,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.DeviceStore;
+import io.ashlar.dataplane.store.Lender;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -126,6 +127,11 @@ public final class LogStore implements DeviceStore {
     @Override
     public void unplug() {
         thread.wake();
+    }
+
+    @Override
+    public void unplug(Lender lender) {
+        thread.borrowOrWake(lender);
     }
 
     @Override

@@ -4,16 +4,14 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.dataplane.LoopDisk;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -22,6 +20,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,46 +39,21 @@ class ShutDownFileSystemTest {
 
     @TempDir private Path directory;
     private Path disk;
-    private Path image;
-    private boolean mounted;
+    private Optional<LoopDisk> mounted = Optional.empty();
 
     @BeforeEach
-    void name() throws IOException {
-        image = directory.resolve("image");
-        disk = Files.createDirectory(directory.resolve("disk"));
+    void name() {
+        disk = directory.resolve("disk");
     }
 
-    private void mountOne(String type) throws IOException, InterruptedException {
-        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
-
-        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-            file.setLength(320 << 20);
-        }
-        assumeTrue(run("mkfs." + type, "-q", image.toString()), "needs mkfs." + type);
-        mounted = mount();
-        assumeTrue(mounted, "needs loop devices");
+    private void mountOne(String type) throws IOException {
+        mounted = Optional.of(new LoopDisk(directory.resolve("image"), type, 320 << 20, disk));
     }
 
     @AfterEach
-    void unmount() throws IOException, InterruptedException {
-        if (mounted) {
-            mounted = !run("umount", disk.toString());
-            assertFalse(mounted);
-        }
-    }
-
-    private boolean mount() throws IOException, InterruptedException {
-        return run("mount", "-o", "loop", image.toString(), disk.toString());
-    }
-
-    private static boolean run(String... command) throws IOException, InterruptedException {
-        try {
-            return new ProcessBuilder(command).inheritIO().start().waitFor() == 0;
-        } catch (IOException e) {
-            if (String.valueOf(e.getMessage()).contains("No such file")) {
-                return false;
-            }
-            throw e;
+    void unmount() throws IOException {
+        if (mounted.isPresent()) {
+            mounted.get().close();
         }
     }
 
@@ -95,8 +69,7 @@ class ShutDownFileSystemTest {
             asker.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
             shutDown();
         }
-        unmount();
-        mounted = mount();
+        mounted.orElseThrow().remount();
         try (LogStore store = LogStore.open(disk, Samples.CLUSTER)) {
             StoredMirror mirror = store.recovered().getFirst();
             assertEquals(1, mirror.last().seq());
@@ -107,19 +80,17 @@ class ShutDownFileSystemTest {
     /** A container's mounts are new at each start, and the page cache is the machine's. */
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs", "btrfs"})
-    void anotherMountOfTheSameFileSystemIsNoLoss(String type)
-            throws IOException, InterruptedException {
+    void anotherMountOfTheSameFileSystemIsNoLoss(String type) throws IOException {
         mountOne(type);
         CacheLife before = CacheLife.of(disk);
         Path other = Files.createDirectory(directory.resolve("other"));
-        assertTrue(run("mount", "--bind", disk.toString(), other.toString()));
+        assertTrue(LoopDisk.run("mount", "--bind", disk.toString(), other.toString()));
         try {
             assertEquals(before, CacheLife.of(other));
         } finally {
-            assertTrue(run("umount", other.toString()));
+            assertTrue(LoopDisk.run("umount", other.toString()));
         }
-        unmount();
-        mounted = mount();
+        mounted.orElseThrow().remount();
         assertNotEquals(before, CacheLife.of(disk));
         assertEquals(List.of(before.bootId()), List.of(CacheLife.of(disk).bootId()));
     }

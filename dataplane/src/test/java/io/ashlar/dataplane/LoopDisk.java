@@ -1,0 +1,60 @@
+package io.ashlar.dataplane;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A real file system in a file. A test that makes one is skipped unless root runs it. */
+public final class LoopDisk implements AutoCloseable {
+    private final Path image;
+    private final Path at;
+
+    /** Makes it in {@code image}, and mounts it. */
+    public LoopDisk(Path image, String type, long bytes, Path at) throws IOException {
+        this.image = image;
+        this.at = Files.createDirectories(at);
+        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
+        try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+            file.setLength(bytes);
+        }
+        assumeTrue(run("mkfs." + type, "-q", image.toString()), "needs mkfs." + type);
+        assumeTrue(mount(), "needs loop devices");
+    }
+
+    private boolean mount() throws IOException {
+        return run("mount", "-o", "loop", image.toString(), at.toString());
+    }
+
+    public void remount() throws IOException {
+        close();
+        assertTrue(mount());
+    }
+
+    /** Every write hangs until that is closed. */
+    public Closeable freeze() throws IOException {
+        assertTrue(run("fsfreeze", "--freeze", at.toString()));
+        return () -> assertTrue(run("fsfreeze", "--unfreeze", at.toString()));
+    }
+
+    /** Whether there is such a program, and it succeeds. */
+    public static boolean run(String... command) throws IOException {
+        try {
+            return new ProcessBuilder(command).inheritIO().start().onExit().join().exitValue() == 0;
+        } catch (IOException e) {
+            if (String.valueOf(e.getMessage()).contains("No such file")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        assertTrue(run("umount", at.toString()));
+    }
+}

@@ -1,0 +1,52 @@
+package io.ashlar.dataplane.shard;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.netty.channel.embedded.EmbeddedChannel;
+import org.junit.jupiter.api.Test;
+
+/** When a loop has the time to wait for a sync. */
+final class LoopLenderTest {
+    private static final BlockRange BLOCK = new BlockRange(0, 1);
+
+    private final LoopLender lender = new LoopLender(new EmbeddedChannel().eventLoop());
+
+    private void commit(long seq) {
+        for (int mirror = 0; mirror < 3; mirror++) {
+            lender.saw(
+                    new MirrorRequest.Write(
+                            new JournalRecord.Write(
+                                    new Position(1, seq), new Change.Zero(BLOCK, false), 0)));
+            lender.saw(new MirrorRequest.Flush(seq, seq));
+            lender.saw(new MirrorRequest.Ask(seq, 0));
+        }
+    }
+
+    @Test
+    void forALoneWriterUntilSomebodyReads() {
+        for (int seq = 1; seq <= LoopLender.LONE; seq++) {
+            assertFalse(lender.hasTime());
+            commit(seq);
+        }
+        assertTrue(lender.hasTime());
+
+        lender.saw(new MirrorRequest.Read(1, BLOCK));
+
+        assertFalse(lender.hasTime());
+    }
+
+    @Test
+    void notForTwoWriters() {
+        for (int seq = 1; seq <= 100; seq++) {
+            commit(seq);
+            commit(5000 + seq);
+            assertFalse(lender.hasTime());
+        }
+    }
+}

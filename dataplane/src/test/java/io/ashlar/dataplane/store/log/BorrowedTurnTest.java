@@ -1,0 +1,165 @@
+package io.ashlar.dataplane.store.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.Lender;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.file.DirectoryFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a device does on the thread of who asks, and what it keeps for its own. */
+@Timeout(60)
+final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
+    private static final StoreRequest SYNC = new StoreRequest.Sync();
+    private static final long SLOW_NANOS = 20_000_000;
+
+    private LogStore store;
+    private long seq;
+    private boolean hasTime;
+    private boolean refuses;
+    private volatile boolean slow;
+    private volatile boolean broken;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException {
+        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
+        store =
+                LogStore.open(
+                        new FaultyFiles(DirectoryFiles.hold(directory), this),
+                        Samples.CLUSTER,
+                        Surroundings.of(directory),
+                        LogOptions.DEFAULT);
+        new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Override
+    public boolean lend(Runnable work) {
+        if (!refuses) {
+            work.run();
+        }
+        return !refuses;
+    }
+
+    @Override
+    public boolean hasTime() {
+        return hasTime;
+    }
+
+    @Override
+    public void write(String name, DeviceFile file, ByteBuffer source, long at) throws IOException {
+        if (broken && name.equals(Device.LOG)) {
+            throw new InternalError("planted");
+        }
+        long end = System.nanoTime() + (slow ? SLOW_NANOS : 0);
+        while (end - System.nanoTime() > 0) {
+            LockSupport.parkNanos(SLOW_NANOS);
+        }
+        file.write(source, at);
+    }
+
+    /** Quick, whatever disk the test runs on. */
+    @Override
+    public void sync(String name, DeviceFile file) {}
+
+    private StoreRequest blocks(int count) {
+        seq++;
+        return Samples.write(
+                1,
+                seq,
+                new Change.Data(Samples.range(0, count), Samples.payload(seq, count)),
+                seq - 1);
+    }
+
+    /** Whether this thread gave the answer. */
+    private boolean doneHere(StoreRequest request) throws Exception {
+        CompletableFuture<Map.Entry<Thread, StoreAnswer>> answer = new CompletableFuture<>();
+        store.submitPlugged(
+                Samples.M1,
+                request,
+                Runnable::run,
+                got -> answer.complete(Map.entry(Thread.currentThread(), got)));
+        store.unplug(this);
+        assertInstanceOf(StoreAnswer.Done.class, answer.get().getValue());
+        return answer.get().getKey().equals(Thread.currentThread());
+    }
+
+    private void writeUntilItBorrows() throws Exception {
+        while (!doneHere(blocks(1))) {
+            Thread.onSpinWait();
+        }
+    }
+
+    @Test
+    void aSmallWriteButNoLargeOne() throws Exception {
+        writeUntilItBorrows();
+        assertEquals(
+                new StoreAnswer.Blocks(Samples.payload(seq, 1)),
+                new Asker(store).ask(Samples.M1, new StoreRequest.Read(Samples.range(0, 1))));
+        assertFalse(doneHere(blocks(17)));
+    }
+
+    @Test
+    void aSyncOnlyIfTheLenderHasTime() throws Exception {
+        hasTime = true;
+        do {
+            writeUntilItBorrows();
+        } while (!doneHere(SYNC));
+
+        hasTime = false;
+        writeUntilItBorrows();
+        assertFalse(doneHere(SYNC));
+    }
+
+    @Test
+    void nothingWhileTheDiskIsSlow() throws Exception {
+        writeUntilItBorrows();
+        slow = true;
+        boolean _ = doneHere(blocks(1));
+        assertFalse(doneHere(blocks(1)));
+
+        slow = false;
+        writeUntilItBorrows();
+    }
+
+    @Test
+    void whatTheLenderRefusesIsDoneAllTheSame() throws Exception {
+        writeUntilItBorrows();
+        refuses = true;
+        assertFalse(doneHere(blocks(1)));
+    }
+
+    @Test
+    void anErrorFailsTheDeviceAndNotTheLender() throws Exception {
+        writeUntilItBorrows();
+        broken = true;
+        CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
+
+        store.submitPlugged(Samples.M1, blocks(1), Runnable::run, answer::complete);
+        store.unplug(this);
+
+        assertInstanceOf(StoreAnswer.Failed.class, answer.get());
+        assertTrue(store.failure().isPresent());
+    }
+}
