@@ -434,6 +434,14 @@ public final class VolumeCoordinator {
         }
     }
 
+    /** Whether ticks may come late, until it sends or receives something. */
+    public boolean quiescent() {
+        return serving
+                && unconfirmed.isEmpty()
+                && !snapshots.underWay()
+                && extents.stream().allMatch(ExtentCoordinator::quiescent);
+    }
+
     private List<ExtentRow> rows() {
         return extents.stream().map(ExtentCoordinator::row).toList();
     }

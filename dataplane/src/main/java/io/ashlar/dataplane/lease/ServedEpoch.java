@@ -254,6 +254,11 @@ public final class ServedEpoch {
         guarded(this::goOn);
     }
 
+    /** Whether it only waits for its clients: a tick every half second is enough then. */
+    public boolean quiescent() {
+        return !attachments.isEmpty() && coordinator.quiescent() && !copying();
+    }
+
     private void goOn() {
         copies.renew(copying(), context.now());
         coordinator.tick();

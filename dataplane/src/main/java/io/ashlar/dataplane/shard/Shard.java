@@ -167,6 +167,7 @@ public final class Shard implements AutoCloseable {
 
     /** Hands a volume to another server, if it is still coordinated here under this epoch. */
     public void handOver(VolumeId volume, long epoch, ServerId to) {
+        wake();
         leases.host(volume).handOver(epoch, to);
     }
 
@@ -259,11 +260,12 @@ public final class Shard implements AutoCloseable {
         }
         readers.tick();
         snapshots.tick();
-        return !epochs.isEmpty() || readers.any();
+        return !epochs.stream().allMatch(ServedEpoch::quiescent) || readers.any();
     }
 
     /** The host of a volume, made if there is none yet. */
     public VolumeHost volume(VolumeView view) {
+        wake();
         return leases.host(view);
     }
 
@@ -298,6 +300,7 @@ public final class Shard implements AutoCloseable {
 
     /** A mirror answered one of this shard's coordinators, or a reader of a snapshot. */
     void received(FromMirror message) {
+        wake();
         if (message.epoch() == 0) {
             readers.received(message);
         } else {
@@ -307,6 +310,7 @@ public final class Shard implements AutoCloseable {
 
     /** The link to a server came up or went down. */
     void linked(ServerId server, boolean up) {
+        wake();
         leases.linked(server, up);
         readers.linked(server, up);
     }

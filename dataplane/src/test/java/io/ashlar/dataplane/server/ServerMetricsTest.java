@@ -3,6 +3,7 @@ package io.ashlar.dataplane.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.Await;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -54,8 +55,9 @@ class ServerMetricsTest {
     @Test
     void aMirrorThatATakeoverLeavesBehindIsCountedAndShownUntilItIsBack(@TempDir Path directory)
             throws IOException {
-        try (TestCluster cluster = new TestCluster(directory)) {
-            cluster.metrics(AT).export();
+        try (TestCluster cluster = new TestCluster(directory);
+                Metrics metrics = cluster.metrics(AT)) {
+            metrics.export();
             cluster.createVolume("db", 1 << 20);
             try (NbdClient client = cluster.connect("server-1", "db")) {
                 client.write(0, new byte[4096]);
@@ -84,5 +86,30 @@ class ServerMetricsTest {
             }
             await("volume", "db", "mirrorsMissing", ""::equals); // nobody needs it any more
         }
+    }
+
+    @Test
+    void aLoopRestsWhileItsClientAsksNothing(@TempDir Path directory) throws IOException {
+        try (TestCluster cluster = new TestCluster(directory);
+                Metrics metrics = cluster.metrics(AT)) {
+            metrics.export();
+            cluster.createVolume("db", 1 << 20);
+            try (NbdClient client = cluster.connect(AT, "db")) {
+                client.write(0, new byte[4096]);
+                Await.until(
+                        "three ticks take a second", 60, () -> nanosOfTicks(3) >= 1_000_000_000L);
+            }
+        }
+    }
+
+    private static long nanosOfTicks(int count) {
+        long start = System.nanoTime();
+        long wanted = ticks(shown("loop", "0", "delay")) + count;
+        await("loop", "0", "delay", delay -> ticks(delay) >= wanted);
+        return System.nanoTime() - start;
+    }
+
+    private static long ticks(Object delay) {
+        return (long) ((CompositeData) delay).get("count");
     }
 }
