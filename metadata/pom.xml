@@ -46,6 +46,13 @@
       <artifactId>ratis-client</artifactId>
     </dependency>
     <dependency>
+      <!-- The gRPC inside Ratis names them, and the compiler looks them up. -->
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>

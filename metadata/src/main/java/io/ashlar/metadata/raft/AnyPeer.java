@@ -62,6 +62,10 @@ final class AnyPeer implements RaftClientRpc {
                 .build();
     }
 
+    Optional<String> address(RaftPeerId peer) {
+        return Optional.ofNullable(heardOf.get(peer)).map(RaftPeer::getAddress);
+    }
+
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
         peers.forEach(peer -> heardOf.put(peer.getId(), peer));

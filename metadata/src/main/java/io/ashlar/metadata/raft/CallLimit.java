@@ -53,6 +53,11 @@ final class CallLimit implements RetryPolicy {
         }
     }
 
+    /** Whether an attempt has failed, and nobody has answered since. */
+    boolean isSilent() {
+        return silentSince.isPresent();
+    }
+
     private TimeDuration pause() {
         long now = clock.getAsLong();
         OptionalLong since = silentSince;

@@ -106,11 +106,12 @@ public final class MetadataPeer implements AutoCloseable {
     private static RaftServer build(
             PeerConfig config, PeerDirectory directory, CatalogStateMachine machine)
             throws IOException {
+        StreamedReads reads = new StreamedReads();
         RaftServer.Builder builder =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))
                         .setProperties(Settings.peer(config))
-                        .setParameters(Settings.parameters(config.tls()))
+                        .setParameters(reads.offeredWith(Settings.parameters(config.tls())))
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {
@@ -119,7 +120,9 @@ public final class MetadataPeer implements AutoCloseable {
                     Group.of(
                             directory.owner().peers().stream().map(PeerAddress::address).toList()));
         }
-        return builder.build();
+        RaftServer server = builder.build();
+        reads.answerFrom(server);
+        return server;
     }
 
     private static StorageException failure(PeerConfig config, Exception e) {

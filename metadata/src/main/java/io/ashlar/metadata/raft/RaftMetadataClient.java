@@ -47,7 +47,9 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private final List<HostPort> peers;
     private final CallLimit limit;
+    private final AnyPeer anyPeer;
     private final RaftClient client;
+    private final Heartbeats heartbeats;
     private final Batches<Command> writes = new Batches<>(this::write);
     private final Batches<Ask> reads = new Batches<>(this::readAll);
 
@@ -66,10 +68,12 @@ public final class RaftMetadataClient implements MetadataClient {
         this.peers = List.copyOf(peers);
         this.limit = new CallLimit(limit);
         ClientId id = ClientId.randomId();
+        this.anyPeer = new AnyPeer(id, Settings.client(), tls);
+        this.heartbeats = new Heartbeats(tls, Heartbeats.PATIENCE);
         this.client =
                 RaftClient.newBuilder()
                         .setClientId(id)
-                        .setClientRpc(new AnyPeer(id, Settings.client(), tls))
+                        .setClientRpc(anyPeer)
                         .setProperties(Settings.client())
                         .setRaftGroup(Group.of(peers))
                         .setRetryPolicy(this.limit)
@@ -120,6 +124,23 @@ public final class RaftMetadataClient implements MetadataClient {
 
     @Override
     public Answer ask(Query query) {
+        if (!(query instanceof Query.Heartbeat heartbeat)) {
+            return call(query);
+        }
+        // A server whose calls fail is of no use: a stream that still stands must not keep it
+        // alive.
+        Optional<Answer> streamed =
+                limit.isSilent() ? Optional.empty() : heartbeats.send(heartbeat);
+        return streamed.orElseGet(() -> findLeaderWith(heartbeat));
+    }
+
+    private Answer findLeaderWith(Query.Heartbeat heartbeat) {
+        Answer answer = call(heartbeat);
+        anyPeer.address(client.getLeaderId()).ifPresent(heartbeats::answeredBy);
+        return answer;
+    }
+
+    private Answer call(Query query) {
         limit.begin();
         return switch (read(new Ask.Of(query))) {
             case Reply.Answered(Answer answer) -> answer;
@@ -220,6 +241,7 @@ public final class RaftMetadataClient implements MetadataClient {
 
     @Override
     public void close() {
+        heartbeats.close();
         try {
             client.close();
         } catch (IOException e) {

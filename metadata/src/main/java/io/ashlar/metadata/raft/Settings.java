@@ -106,11 +106,12 @@ final class Settings {
     /** Mutual TLS between peers, and between them and their clients. */
     static Parameters parameters(Optional<TlsFiles> tls) {
         Parameters parameters = new Parameters();
-        tls.ifPresent(files ->
-                GrpcConfigKeys.TLS.setConf(
-                        parameters,
-                        new GrpcTlsConfig(files.keyManager(), files.trustManager(), true)));
+        tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(parameters, tls(files)));
         return parameters;
+    }
+
+    static GrpcTlsConfig tls(TlsFiles files) {
+        return new GrpcTlsConfig(files.keyManager(), files.trustManager(), true);
     }
 
     private static TimeDuration millis(int count) {

@@ -1,0 +1,113 @@
+package io.ashlar.metadata.raft;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.codec.Ask;
+import io.ashlar.metadata.codec.QueryCodec;
+import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.codec.ReplyCodec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.util.MemoizedSupplier;
+
+/**
+ * The short way of a server's heartbeats: a {@link ReadStream} to the peer that answered the last
+ * one. A call through Ratis' client costs both ends twice as much; it finds the leader, and takes
+ * every heartbeat that is not answered here. Thread-safe.
+ */
+final class Heartbeats implements AutoCloseable {
+    /** A leader that is frozen costs this more, out of the term that its successor grants. */
+    static final Duration PATIENCE = Duration.ofMillis(100);
+
+    /**
+     * After a stream, up to twice as long: an earlier version refuses each, and a new leader is
+     * busy.
+     */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Optional<Supplier<SslContext>> tls;
+    private final Duration patience;
+    private Optional<ReadStream> unused = Optional.empty();
+    private long nextStream = System.nanoTime();
+    private boolean closed;
+
+    Heartbeats(Optional<TlsFiles> files, Duration patience) {
+        this.tls =
+                files.map(those ->
+                        MemoizedSupplier.valueOf(
+                                () -> GrpcUtil.buildSslContextForClient(Settings.tls(those))));
+        this.patience = patience;
+    }
+
+    /** The leader's answer; empty if the heartbeat has to go the usual way. */
+    Optional<Answer> send(Query.Heartbeat heartbeat) {
+        return take().flatMap(stream -> send(stream, heartbeat));
+    }
+
+    private Optional<Answer> send(ReadStream stream, Query.Heartbeat heartbeat) {
+        Optional<Answer> heard = Optional.empty();
+        try {
+            ByteString question =
+                    UnsafeByteOperations.unsafeWrap(QueryCodec.toBytes(new Ask.Of(heartbeat)));
+            heard = stream.ask(question, patience).flatMap(Heartbeats::answer);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            if (heard.isEmpty() || !keep(stream)) {
+                giveUp(stream);
+            }
+        }
+        return heard;
+    }
+
+    private static Optional<Answer> answer(ByteString bytes) {
+        return ReplyCodec.fromBytes(bytes.asReadOnlyByteBuffer())
+                        instanceof Reply.Answered(Answer answer)
+                ? Optional.of(answer)
+                : Optional.empty();
+    }
+
+    private synchronized Optional<ReadStream> take() {
+        Optional<ReadStream> taken = unused;
+        unused = Optional.empty();
+        return taken;
+    }
+
+    private synchronized boolean keep(ReadStream stream) {
+        if (closed || unused.isPresent()) {
+            return false;
+        }
+        unused = Optional.of(stream);
+        return true;
+    }
+
+    private synchronized void giveUp(ReadStream stream) {
+        stream.close();
+        nextStream =
+                System.nanoTime()
+                        + ThreadLocalRandom.current().nextLong(PAUSE_NANOS, 2 * PAUSE_NANOS);
+    }
+
+    /** The peer at this address has answered one that went the usual way. */
+    synchronized void answeredBy(String peer) {
+        long now = System.nanoTime();
+        if (!closed && unused.isEmpty() && now - nextStream >= 0) {
+            nextStream = now + PAUSE_NANOS;
+            unused = Optional.of(new ReadStream(peer, tls.map(Supplier::get)));
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        take().ifPresent(ReadStream::close);
+    }
+}
