@@ -59,10 +59,14 @@ public record ByteSize(long bytes) {
         if (power == 0) {
             return bytes + "B";
         }
+        String unit = UNITS.charAt(power - 1) + "iB";
+        if (Long.numberOfTrailingZeros(bytes) >= 10 * power) {
+            return (bytes >>> (10 * power)) + unit; // the first BigDecimal costs a start 40 ms
+        }
         BigDecimal value =
                 BigDecimal.valueOf(bytes)
                         .divide(BigDecimal.valueOf(1L << (10 * power)), 2, RoundingMode.HALF_UP)
                         .stripTrailingZeros();
-        return value.toPlainString() + UNITS.charAt(power - 1) + "iB";
+        return value.toPlainString() + unit;
     }
 }

@@ -7,6 +7,7 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.store.LiveTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -89,6 +90,11 @@ public final class MetadataPeer implements AutoCloseable {
             directory.close();
             throw failure(config, e);
         }
+    }
+
+    /** Loads the native code of the tables, so that a peer starts sooner. */
+    public static void link() {
+        LiveTables.link();
     }
 
     /** Binds it for a moment: what Ratis throws later names no cause that one could read. */

@@ -175,4 +175,9 @@ public final class LiveTables implements AutoCloseable {
             gate.writeLock().unlock();
         }
     }
+
+    /** Loads RocksDB, so that the first tables open sooner. */
+    public static void link() {
+        NativeLibrary.load();
+    }
 }

@@ -11,6 +11,7 @@ import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.daemon.DeviceOption;
+import io.ashlar.ops.daemon.Preloading;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,6 +58,7 @@ public final class Ashlar {
 
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] args) {
+        Preloading.begin();
         // gRPC inside Ratis logs through java.util.logging: into our log, not onto the terminal.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
