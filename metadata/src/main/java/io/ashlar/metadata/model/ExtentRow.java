@@ -18,7 +18,7 @@ import java.util.List;
  * @param history strictly increasing in both fields; empty before the first activation, at most
  *     {@link #MOST_EPOCHS}
  * @param lossyActivations how often the extent went on after every in-sync mirror lost its power
- *     (P5), or by an override (P6)
+ *     (P5), or by an override (P6); a rebuild of the tables counts as one
  * @param lossesTold of how many of those the clients have been told
  * @param retiring mirrors that are to be dropped once enough others are in sync
  * @param planVersion counts the changes of {@code mirrors} and {@code retiring}

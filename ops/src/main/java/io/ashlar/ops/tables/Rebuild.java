@@ -325,8 +325,8 @@ public final class Rebuild {
                         inSync,
                         verdict.setVersion(),
                         verdict.history(),
-                        verdict.unsure() ? 1 : 0, // the next flush of its clients tells (P5)
-                        0,
+                        1, // devices do not tell of earlier losses, and shortcuts trust a zero
+                        verdict.unsure() ? 0 : 1, // else the next flush of its clients tells (P5)
                         List.of(),
                         0,
                         List.of());

@@ -132,6 +132,19 @@ class RebuildTest {
         assertTrue(tables.cluster().next().nextVolume() > 6);
     }
 
+    /**
+     * With no loss on record an incremental backup trusts its base's seq, and block status calls an
+     * extent without a seq a hole. After an override both would skip data.
+     */
+    @Test
+    void earlierLossesAreNotRuledOutAndNoClientHearsOfThem() {
+        volume(5, "db", List.of());
+        for (ExtentRow extent : tables(Rebuild.of(servers(), NONE)).extents().rows()) {
+            assertEquals(1, extent.lossyActivations());
+            assertFalse(extent.lossUntold());
+        }
+    }
+
     /** As a plain volume it would be read as noise, and written in plain text. */
     @Test
     void anEncryptedVolumeStaysEncrypted() {
