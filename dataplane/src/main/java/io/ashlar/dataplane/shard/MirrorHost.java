@@ -94,9 +94,19 @@ public final class MirrorHost {
             }
         }
         if (hosted != null) {
+            hint(hosted.device(), path, message);
             hosted.mirror().received(number(path), message);
         } else if (!(message.request() instanceof MirrorRequest.Fence)) {
             say(path, notHere(message, "on server " + local.server()));
+        }
+    }
+
+    /** A coordinator reads from the mirror beside it, and from others only if it has to. */
+    private static void hint(DeviceStore device, ReplyPath path, ToMirror message) {
+        if (message.request() instanceof MirrorRequest.Fence) {
+            device.expectReads(message.mirror(), path instanceof ReplyPath.Here);
+        } else if (message.request() instanceof MirrorRequest.Read) {
+            device.expectReads(message.mirror(), true);
         }
     }
 

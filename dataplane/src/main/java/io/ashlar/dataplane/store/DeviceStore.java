@@ -53,6 +53,12 @@ public interface DeviceStore extends AutoCloseable {
         unplug();
     }
 
+    /**
+     * A hint, true until told otherwise: whether clients are going to read from this mirror. If
+     * not, its large writes need no page cache. From any thread.
+     */
+    default void expectReads(MirrorId mirror, boolean expected) {}
+
     /** Syncs, notes a clean stop, and lets the device go. Requests still under way are answered. */
     @Override
     void close();

@@ -23,6 +23,7 @@ final class ChannelFile implements DeviceFile {
 
     private final Path path;
     private final FileChannel channel;
+    private final DirectWriter uncached;
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
@@ -30,6 +31,7 @@ final class ChannelFile implements DeviceFile {
     ChannelFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
         this.channel = channel;
+        this.uncached = new DirectWriter(path);
         this.length = channel.size();
     }
 
@@ -47,6 +49,12 @@ final class ChannelFile implements DeviceFile {
             to += n;
         }
         length = Math.max(length, to); // one thread writes
+    }
+
+    @Override
+    public void writeUncached(ByteBuffer source, long at) throws IOException {
+        int written = channel.isOpen() ? uncached.write(source, at) : 0;
+        write(source, at + written);
     }
 
     @Override
@@ -131,6 +139,7 @@ final class ChannelFile implements DeviceFile {
     @Override
     public void close() throws IOException {
         channel.close();
+        uncached.close();
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
             cached = Optional.empty(); // closed once, however often this is

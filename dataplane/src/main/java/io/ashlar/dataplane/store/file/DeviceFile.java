@@ -14,6 +14,14 @@ public interface DeviceFile extends ByteSource, AutoCloseable {
     void write(ByteBuffer source, long at) throws IOException;
 
     /**
+     * The same for bytes that nobody is going to read soon: they may go past the page cache, and
+     * the caller then waits for the disk. They need a {@link #sync} like any others.
+     */
+    default void writeUncached(ByteBuffer source, long at) throws IOException {
+        write(source, at);
+    }
+
+    /**
      * Has the file system set space aside for bytes that are not written yet; {@code size} stays as
      * it is. False if it has none left; true where it cannot do so, too.
      */

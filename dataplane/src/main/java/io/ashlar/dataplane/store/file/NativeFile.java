@@ -17,7 +17,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.file.Path;
 
 /**
- * A file read as {@code FileChannel} cannot: with direct I/O, or only as far as the page cache has
+ * A file used as {@code FileChannel} cannot: with direct I/O, or only as far as the page cache has
  * it. Linux on 64 bits. Any thread, but none while it is closed.
  */
 final class NativeFile implements AutoCloseable {
@@ -52,6 +52,10 @@ final class NativeFile implements AutoCloseable {
     private static final MethodHandle READ =
             function(
                     "pread",
+                    FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG));
+    private static final MethodHandle WRITE =
+            quick(
+                    "pwrite",
                     FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_LONG));
     private static final MethodHandle ALLOCATE =
             function(
@@ -126,6 +130,11 @@ final class NativeFile implements AutoCloseable {
         return open(path, DIRECT);
     }
 
+    /** The same for {@link #write}. */
+    static NativeFile openToWriteDirect(Path path) throws IOException {
+        return open(path, READ_WRITE | DIRECT);
+    }
+
     /**
      * Opens a file for {@link #readNow}.
      *
@@ -169,6 +178,15 @@ final class NativeFile implements AutoCloseable {
             return (int) n;
         } catch (Throwable e) {
             throw rethrown(e);
+        }
+    }
+
+    /** Writes once; returns how many bytes, negative if it failed. */
+    int write(MemorySegment source, long at) {
+        try {
+            return (int) (long) WRITE.invokeExact(descriptor, source, source.byteSize(), at);
+        } catch (Throwable e) {
+            throw broken(e);
         }
     }
 

@@ -142,6 +142,11 @@ final class DeviceCore {
         return failure;
     }
 
+    /** See {@code DeviceStore}; from any thread. */
+    void expectReads(MirrorId mirror, boolean expected) {
+        tail.bypass().expectReads(mirror, expected);
+    }
+
     /** A second has passed. */
     void tick() {
         try {
@@ -348,6 +353,7 @@ final class DeviceCore {
     private void drop(MirrorState mirror, Consumer<StoreAnswer> reply) throws IOException {
         device.mirrors.remove(mirror.row.id());
         device.pendingByMirror.went(mirror.row.id());
+        expectReads(mirror.row.id(), true); // as of any mirror that is not known
         mirror.tail.restart(1);
         durability.tableChanged();
         durability.await(reply);
@@ -430,6 +436,7 @@ final class DeviceCore {
                 return;
             }
             appender.append(mirror, draft.record(), draft.payload());
+            tail.bypass().gathered(mirror.row.id(), draft.payload().length);
             surplus.written(draft.payload().length);
             appended.add(reply);
         } else if ((giving || space.couldFit(draft.record().type(), bytes))

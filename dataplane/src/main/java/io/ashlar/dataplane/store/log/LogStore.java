@@ -135,6 +135,11 @@ public final class LogStore implements DeviceStore {
     }
 
     @Override
+    public void expectReads(MirrorId mirror, boolean expected) {
+        thread.core().expectReads(mirror, expected);
+    }
+
+    @Override
     public void close() {
         thread.close();
     }

@@ -36,6 +36,7 @@ final class LogTail {
     private final Segments segments;
     private final LongSupplier salts;
     private final ByteBuffer buffer;
+    private final CacheBypass bypass = new CacheBypass();
     private final int batchBytes;
     private final int aheadBytes;
     private final long firstNumber;
@@ -69,7 +70,8 @@ final class LogTail {
         this.batchBytes = Math.max(batchBytes, 4 * superblock.unit());
         this.aheadBytes = aheadBytes;
         this.buffer =
-                ByteBuffer.allocateDirect(this.batchBytes + (aheadBytes > 0 ? PAGE : 0))
+                ByteBuffer.allocateDirect(this.batchBytes + 3 * PAGE)
+                        .alignedSlice(PAGE) // for direct I/O, with room for zeros behind a batch
                         .order(ByteOrder.LITTLE_ENDIAN)
                         .limit(this.batchBytes);
         this.previous = from.generation();
@@ -83,6 +85,11 @@ final class LogTail {
     void goOn(long at) {
         segment = segments.of(at - 1);
         bufferAt = at;
+    }
+
+    /** To be told of changes once they are appended. */
+    CacheBypass bypass() {
+        return bypass;
     }
 
     /** Number of the next record. */
@@ -235,7 +242,11 @@ final class LogTail {
             int rest = (int) (-(bufferAt + bytes) & (PAGE - 1));
             buffer.limit(buffer.capacity()).put(ZEROS, 0, rest);
         }
-        log.write(buffer.flip(), bufferAt);
+        if (bypass.takes(bytes)) {
+            log.writeUncached(buffer.flip(), bufferAt);
+        } else {
+            log.write(buffer.flip(), bufferAt);
+        }
         bufferAt += bytes;
         written += bytes;
         buffer.clear().limit(batchBytes);

@@ -1,0 +1,43 @@
+package io.ashlar.dataplane.store.file;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Says whether a disk is fast enough to be written past the page cache. The writer waits for each
+ * such write: a slower disk is better left to the kernel, which writes behind. One thread at a
+ * time.
+ */
+final class DirectPace {
+    /** What a write may take, and a nanosecond more for each byte. */
+    private static final long WRITE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    /** Writes may fall behind by so much: any disk pauses now and then. */
+    private static final long BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** So much goes through the cache before the disk is tried again. */
+    static final long PAUSE_BYTES = 512L << 20;
+
+    private long behindNanos;
+    private long pauseBytes;
+
+    /** Whether these bytes go past the cache; else they count as written through it. */
+    boolean admits(int bytes) {
+        boolean paused = pauseBytes > 0;
+        pauseBytes = Math.max(0, pauseBytes - bytes);
+        return !paused;
+    }
+
+    /** A write past the cache has ended. */
+    void took(long nanos, int bytes) {
+        behindNanos = Math.max(0, behindNanos + nanos - WRITE_NANOS - bytes);
+        if (behindNanos > BEHIND_NANOS) {
+            pause();
+        }
+    }
+
+    /** The next writes go through the cache. */
+    void pause() {
+        behindNanos = 0;
+        pauseBytes = PAUSE_BYTES;
+    }
+}

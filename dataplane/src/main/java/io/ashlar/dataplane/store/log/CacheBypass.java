@@ -1,0 +1,57 @@
+package io.ashlar.dataplane.store.log;
+
+import io.ashlar.common.id.MirrorId;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Picks the batches that are written past the page cache: large ones, of long records, for mirrors
+ * that nobody reads. The cache would cost them a copy, new memory and the writing back, and push
+ * out what is read. On the device's thread, but for {@link #expectReads}.
+ */
+final class CacheBypass {
+    /** Shorter writes stay in the cache: their clients count microseconds. */
+    private static final int LONG_RECORD_BYTES = 32 << 10;
+
+    /** A smaller batch is not worth a trip of its own to the disk. */
+    private static final int LARGE_BATCH_BYTES = 128 << 10;
+
+    /** So many smaller ones follow a large one: each change of the way costs such a trip, too. */
+    static final int FOLLOWERS = 8;
+
+    private final Set<MirrorId> unread = ConcurrentHashMap.newKeySet();
+
+    /** Of the batch that is being gathered: what needs no cache. */
+    private long bulkBytes;
+
+    private int followers;
+
+    /** See {@code DeviceStore}; from any thread. */
+    void expectReads(MirrorId mirror, boolean expected) {
+        if (expected) {
+            unread.remove(mirror);
+        } else {
+            unread.add(mirror);
+        }
+    }
+
+    /** The batch has one more change, with so many bytes of blocks. */
+    void gathered(MirrorId mirror, int bytes) {
+        if (bytes >= LONG_RECORD_BYTES && unread.contains(mirror)) {
+            bulkBytes += bytes;
+        }
+    }
+
+    /** Whether the batch, of so many bytes in all, goes past the cache; the next one begins. */
+    boolean takes(int batchBytes) {
+        boolean bulk = bulkBytes >= batchBytes - batchBytes / 8;
+        bulkBytes = 0;
+        if (bulk && batchBytes >= LARGE_BATCH_BYTES) {
+            followers = FOLLOWERS;
+            return true;
+        }
+        boolean follows = bulk && followers > 0;
+        followers = follows ? followers - 1 : 0;
+        return follows;
+    }
+}

@@ -1,0 +1,41 @@
+package io.ashlar.dataplane.store.file;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class DirectPaceTest {
+    private static final int MIB = 1 << 20;
+
+    private final DirectPace pace = new DirectPace();
+
+    /** How many of so many writes of 1 MiB go past the cache. */
+    private int direct(int writes, Duration each) {
+        int direct = 0;
+        for (int i = 0; i < writes; i++) {
+            if (pace.admits(MIB)) {
+                pace.took(each.toNanos(), MIB);
+                direct++;
+            }
+        }
+        return direct;
+    }
+
+    @Test
+    void aFastDiskMayPauseNowAndThen() {
+        for (int i = 0; i < 10; i++) {
+            assertEquals(1, direct(1, Duration.ofMillis(50)));
+            assertEquals(200, direct(200, Duration.ofMillis(1)));
+        }
+    }
+
+    @Test
+    void aSlowDiskIsLeftToTheKernelUntilItIsFastAgain() {
+        int direct = direct(10_000, Duration.ofMillis(6));
+        assertTrue(direct > 0 && direct < 500, direct + " of 10,000");
+        direct((int) (DirectPace.PAUSE_BYTES / MIB), Duration.ofMillis(1));
+        assertEquals(1000, direct(1000, Duration.ofMillis(1)));
+    }
+}

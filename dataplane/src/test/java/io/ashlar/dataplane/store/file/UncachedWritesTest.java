@@ -1,0 +1,116 @@
+package io.ashlar.dataplane.store.file;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One real file, written through the page cache and past it. */
+final class UncachedWritesTest {
+    private static final int SIZE = 8 << 20;
+    private static final int UNIT = 512;
+    private static final int MOST = 256 << 10;
+
+    private final byte[] model = new byte[SIZE];
+    private final Random random = new Random(1);
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(2 * MOST).alignedSlice(4096);
+    private DirectoryFiles files;
+    private DeviceFile file;
+
+    @BeforeEach
+    void create(@TempDir Path directory) throws IOException {
+        files = DirectoryFiles.hold(directory);
+        file = files.create("log");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        files.close();
+    }
+
+    private ByteBuffer fresh(int at, int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        System.arraycopy(bytes, 0, model, at, length);
+        return buffer.clear().put(bytes).flip();
+    }
+
+    private void check(ByteSource source, int from, int to) throws IOException {
+        ByteBuffer found = ByteBuffer.allocate(to - from);
+        assertEquals(to - from, source.read(found, from));
+        assertArrayEquals(Arrays.copyOfRange(model, from, to), found.array());
+    }
+
+    /** Later rounds are as a recycled segment: a reader keeps fetching what is about to go. */
+    @Test
+    void readersSeeTheLastWriteWhicheverWayItWent() throws IOException {
+        AtomicBoolean writing = new AtomicBoolean(true);
+        CompletableFuture<Void> reader = CompletableFuture.runAsync(() -> readWhile(writing));
+        int at = 0;
+        try {
+            for (int round = 0; round < 4; round++) {
+                for (at = 0; at < SIZE - MOST; ) {
+                    at = append(at, UNIT * (1 + random.nextInt(MOST / UNIT)));
+                }
+            }
+        } finally {
+            writing.set(false);
+            reader.join();
+        }
+        file.sync();
+        check(file, 0, at);
+        check(file.onDisk(), 0, at);
+    }
+
+    private int append(int at, int length) throws IOException {
+        long size = Math.max(file.size(), at + length);
+        ByteBuffer bytes = fresh(at, length);
+        if (random.nextBoolean()) {
+            file.writeUncached(bytes, at);
+        } else {
+            file.write(bytes, at);
+        }
+        assertFalse(bytes.hasRemaining());
+        assertEquals(size, file.size());
+        check(file, Math.max(0, at - 4096), at + length);
+        return at + length;
+    }
+
+    private void readWhile(AtomicBoolean writing) {
+        ByteBuffer all = ByteBuffer.allocateDirect(SIZE);
+        try {
+            while (writing.get()) {
+                file.read(all.clear(), 0);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** As on a disk with larger sectors. */
+    @Test
+    void whatDirectIoRefusesGoesThroughTheCache() throws IOException {
+        file.writeUncached(fresh(7, 100_001), 7);
+        check(file, 0, 100_008);
+    }
+
+    @Test
+    void aClosedFileIsNotOpenedAgain() throws IOException {
+        file.close();
+        assertThrows(ClosedChannelException.class, () -> file.writeUncached(fresh(0, MOST), 0));
+    }
+}
