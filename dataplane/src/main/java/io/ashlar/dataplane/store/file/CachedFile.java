@@ -81,7 +81,7 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         NativeFile.unmap(map, length);
         file.close();
     }

@@ -23,15 +23,14 @@ final class ChannelFile implements DeviceFile {
 
     private final Path path;
     private final FileChannel channel;
-    private final DirectWriter uncached;
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
+    private Optional<DirectWriter> direct = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
 
     ChannelFile(Path path, FileChannel channel) throws IOException {
         this.path = path;
         this.channel = channel;
-        this.uncached = new DirectWriter(path);
         this.length = channel.size();
     }
 
@@ -52,8 +51,19 @@ final class ChannelFile implements DeviceFile {
     }
 
     @Override
-    public void writeUncached(ByteBuffer source, long at) throws IOException {
-        int written = channel.isOpen() ? uncached.write(source, at) : 0;
+    public ByteSink uncached() {
+        if (direct.isEmpty()) {
+            try {
+                direct = Optional.of(new DirectWriter(path));
+            } catch (IOException | LinkageError e) {
+                LOG.debug("{} is written through the page cache only: {}", path, Reason.of(e));
+            }
+        }
+        return this::writeUncached;
+    }
+
+    private void writeUncached(ByteBuffer source, long at) throws IOException {
+        int written = direct.isPresent() ? direct.get().write(source, at, length) : 0;
         write(source, at + written);
     }
 
@@ -139,7 +149,8 @@ final class ChannelFile implements DeviceFile {
     @Override
     public void close() throws IOException {
         channel.close();
-        uncached.close();
+        direct.ifPresent(DirectWriter::close);
+        direct = Optional.empty();
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
             cached = Optional.empty(); // closed once, however often this is

@@ -1,24 +1,21 @@
 package io.ashlar.dataplane.store.file;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** An open file of a device. Positional; reads and syncs may run beside writes. */
-public interface DeviceFile extends ByteSource, AutoCloseable {
+public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
 
     /** Its length now, in bytes. */
     long size() throws IOException;
 
-    /** Writes all that remains in {@code source}; the file grows if it must. */
-    void write(ByteBuffer source, long at) throws IOException;
-
     /**
-     * The same for bytes that nobody is going to read soon: they may go past the page cache, and
-     * the caller then waits for the disk. They need a {@link #sync} like any others.
+     * The same file for bytes that nobody is going to read soon: they may go past the page cache,
+     * and the writer then waits for the disk. They need a {@link #sync} like any others. To be
+     * asked for as the file is opened: later its name may be another's.
      */
-    default void writeUncached(ByteBuffer source, long at) throws IOException {
-        write(source, at);
+    default ByteSink uncached() {
+        return this;
     }
 
     /**

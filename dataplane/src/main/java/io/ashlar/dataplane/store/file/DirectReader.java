@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -33,6 +34,9 @@ final class DirectReader implements ByteSource, AutoCloseable {
 
     @Override
     public synchronized int read(ByteBuffer target, long at) throws IOException {
+        if (!arena.scope().isAlive()) {
+            throw new ClosedChannelException(); // the kernel would write to memory that is free
+        }
         int total = 0;
         while (target.hasRemaining()) {
             long from = (at + total) / unit * unit;
@@ -50,7 +54,7 @@ final class DirectReader implements ByteSource, AutoCloseable {
     }
 
     @Override
-    public synchronized void close() throws IOException {
+    public synchronized void close() {
         file.close();
         arena.close();
     }

@@ -1,13 +1,9 @@
 package io.ashlar.dataplane.store.file;
 
-import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a file with direct I/O where that works and pays. What it leaves, the caller writes
@@ -17,25 +13,32 @@ import org.slf4j.LoggerFactory;
  * them before and after. That holds as long as no other write runs meanwhile.
  */
 final class DirectWriter implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DirectWriter.class);
-
-    private final Path path;
+    private final NativeFile file;
     private final DirectPace pace = new DirectPace();
-    private @Nullable NativeFile file;
 
-    /** Opens {@code path} once more when it is first needed. */
-    DirectWriter(Path path) {
-        this.path = path;
+    /**
+     * Opens {@code path} once more.
+     *
+     * @throws IOException if its file system knows no direct I/O
+     */
+    DirectWriter(Path path) throws IOException {
+        this.file = NativeFile.openToWriteDirect(path);
     }
 
-    /** Writes the beginning of what remains in {@code source}: mostly all of it, or nothing. */
-    int write(ByteBuffer source, long at) {
+    /**
+     * Writes the beginning of what remains in {@code source}: mostly all of it, or nothing.
+     *
+     * @param length of the file now
+     */
+    int write(ByteBuffer source, long at, long length) {
         int bytes = source.remaining();
         if (!source.isDirect() || !pace.admits(bytes)) {
             return 0;
         }
         long start = System.nanoTime();
-        int written = attempt(MemorySegment.ofBuffer(source), at);
+        // When a write beyond the end fails, ext4 frees all that was set aside there (P8).
+        boolean within = at + bytes <= length || file.extend(at, bytes);
+        int written = within ? file.write(MemorySegment.ofBuffer(source), at) : -1;
         if (written < 0) {
             pace.pause();
             return 0;
@@ -45,24 +48,8 @@ final class DirectWriter implements AutoCloseable {
         return written;
     }
 
-    private int attempt(MemorySegment bytes, long at) {
-        try {
-            if (file == null) {
-                file = NativeFile.openToWriteDirect(path);
-            }
-            return file.write(bytes, at);
-        } catch (IOException | LinkageError e) {
-            LOG.debug("{} is written through the page cache: {}", path, Reason.of(e));
-            return -1;
-        }
-    }
-
     @Override
-    public void close() throws IOException {
-        NativeFile open = file;
-        file = null; // closed once, however often this is
-        if (open != null) {
-            open.close();
-        }
+    public void close() {
+        file.close();
     }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * out what is read. On the device's thread, but for {@link #expectReads}.
  */
 final class CacheBypass {
-    /** Shorter writes stay in the cache: their clients count microseconds. */
+    /** Shorter writes give no reason: their clients count microseconds. A few may travel along. */
     private static final int LONG_RECORD_BYTES = 32 << 10;
 
     /** A smaller batch is not worth a trip of its own to the disk. */
@@ -24,7 +24,8 @@ final class CacheBypass {
     /** Of the batch that is being gathered: what needs no cache. */
     private long bulkBytes;
 
-    private int followers;
+    /** Batches taken since the last large one, that included; 0 once one was not. */
+    private int streak;
 
     /** See {@code DeviceStore}; from any thread. */
     void expectReads(MirrorId mirror, boolean expected) {
@@ -47,11 +48,18 @@ final class CacheBypass {
         boolean bulk = bulkBytes >= batchBytes - batchBytes / 8;
         bulkBytes = 0;
         if (bulk && batchBytes >= LARGE_BATCH_BYTES) {
-            followers = FOLLOWERS;
-            return true;
+            streak = 1;
+        } else {
+            streak = bulk && streak > 0 && streak <= FOLLOWERS ? streak + 1 : 0;
         }
-        boolean follows = bulk && followers > 0;
-        followers = follows ? followers - 1 : 0;
-        return follows;
+        return active();
+    }
+
+    /**
+     * Whether the last batch went past the cache. The next then waits for the disk either way: the
+     * cache lacks the page in which it begins.
+     */
+    boolean active() {
+        return streak > 0;
     }
 }

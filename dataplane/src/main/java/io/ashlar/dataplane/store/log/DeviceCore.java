@@ -538,9 +538,12 @@ final class DeviceCore {
                 && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsErrand()));
     }
 
-    /** Whether the next {@link #goOn} has neither long work to go on with, nor to clean. */
+    /**
+     * Whether the next {@link #goOn} has no long work, nothing to clean, and no write that waits
+     * for the disk.
+     */
     boolean atEase() {
-        return !busy() && parked.isEmpty() && !space.isShort();
+        return !busy() && parked.isEmpty() && !space.isShort() && !tail.bypass().active();
     }
 
     /** Whether requests wait for something that is written meanwhile. */

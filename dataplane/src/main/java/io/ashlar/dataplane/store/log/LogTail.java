@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.file.ByteSink;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +34,7 @@ final class LogTail {
 
     private final Superblock superblock;
     private final DeviceFile log;
+    private final ByteSink uncached;
     private final Segments segments;
     private final LongSupplier salts;
     private final ByteBuffer buffer;
@@ -65,6 +67,7 @@ final class LogTail {
             LogPosition from) {
         this.superblock = superblock;
         this.log = log;
+        this.uncached = log.uncached();
         this.segments = segments;
         this.salts = salts;
         this.batchBytes = Math.max(batchBytes, 4 * superblock.unit());
@@ -242,11 +245,8 @@ final class LogTail {
             int rest = (int) (-(bufferAt + bytes) & (PAGE - 1));
             buffer.limit(buffer.capacity()).put(ZEROS, 0, rest);
         }
-        if (bypass.takes(bytes)) {
-            log.writeUncached(buffer.flip(), bufferAt);
-        } else {
-            log.write(buffer.flip(), bufferAt);
-        }
+        ByteSink way = bypass.takes(bytes) ? uncached : log;
+        way.write(buffer.flip(), bufferAt);
         bufferAt += bytes;
         written += bytes;
         buffer.clear().limit(batchBytes);

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
@@ -25,16 +27,19 @@ final class UncachedWritesTest {
     private static final int UNIT = 512;
     private static final int MOST = 256 << 10;
 
+    @TempDir private Path directory;
     private final byte[] model = new byte[SIZE];
     private final Random random = new Random(1);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(2 * MOST).alignedSlice(4096);
     private DirectoryFiles files;
     private DeviceFile file;
+    private ByteSink uncached;
 
     @BeforeEach
-    void create(@TempDir Path directory) throws IOException {
+    void create() throws IOException {
         files = DirectoryFiles.hold(directory);
         file = files.create("log");
+        uncached = file.uncached();
     }
 
     @AfterEach
@@ -80,7 +85,7 @@ final class UncachedWritesTest {
         long size = Math.max(file.size(), at + length);
         ByteBuffer bytes = fresh(at, length);
         if (random.nextBoolean()) {
-            file.writeUncached(bytes, at);
+            uncached.write(bytes, at);
         } else {
             file.write(bytes, at);
         }
@@ -103,14 +108,29 @@ final class UncachedWritesTest {
 
     /** As on a disk with larger sectors. */
     @Test
-    void whatDirectIoRefusesGoesThroughTheCache() throws IOException {
-        file.writeUncached(fresh(7, 100_001), 7);
+    void whatDirectIoRefusesGoesThroughTheCacheAndFreesNoSpace() throws IOException {
+        assertTrue(file.reserve(0, SIZE));
+        long reserved = file.reserved();
+        uncached.write(fresh(7, 100_001), 7);
         check(file, 0, 100_008);
+        assertTrue(file.reserved() >= reserved, file.reserved() + " of " + reserved);
+    }
+
+    /** As when a disk is mounted over the directory. */
+    @Test
+    void aFileThatTakesItsNameIsLeftAlone() throws IOException {
+        Files.move(directory.resolve("log"), directory.resolve("moved"));
+        Path other = Files.createFile(directory.resolve("log"));
+        uncached.write(fresh(0, MOST), 0);
+        check(file, 0, MOST);
+        assertEquals(0, Files.size(other));
     }
 
     @Test
-    void aClosedFileIsNotOpenedAgain() throws IOException {
+    void aClosedFileIsNeitherReadNorWritten() throws IOException {
+        ByteSource disk = file.onDisk();
         file.close();
-        assertThrows(ClosedChannelException.class, () -> file.writeUncached(fresh(0, MOST), 0));
+        assertThrows(ClosedChannelException.class, () -> disk.read(ByteBuffer.allocate(1), 0));
+        assertThrows(ClosedChannelException.class, () -> uncached.write(fresh(0, MOST), 0));
     }
 }

@@ -51,6 +51,8 @@ final class CacheBypassTest {
         for (int i = 0; i < CacheBypass.FOLLOWERS; i++) {
             assertTrue(takes(LONG, UNREAD));
         }
+        assertTrue(bypass.active());
         assertFalse(takes(LONG, UNREAD));
+        assertFalse(bypass.active());
     }
 }
