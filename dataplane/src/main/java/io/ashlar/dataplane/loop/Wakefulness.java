@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Wakefulness {
 
-    private static final long BEAT_NANOS = Duration.ofMillis(50).toNanos();
+    /** Half a sleep: a loop that is late by the other half may count as one that slept. */
+    private static final long BEAT_NANOS = Duration.ofMillis(125).toNanos();
 
     /**
      * Longer than a busy machine often keeps a loop waiting, shorter than any client's patience.

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,9 @@ import org.slf4j.LoggerFactory;
 final class Chores implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Chores.class);
+
+    /** Of a chore that is not needed. */
+    static final Duration REST = Duration.ofMinutes(1);
 
     private volatile boolean closed;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
@@ -32,24 +36,35 @@ final class Chores implements AutoCloseable {
      * @return has it done again at once
      */
     Runnable every(Duration period, String name, Runnable chore) {
+        return whileNeeded(period, () -> true, name, chore);
+    }
+
+    /**
+     * The same, but only once a minute while it is not {@code needed}. That is asked after each
+     * time, on the chore's thread: whatever else makes it needed has it done at once.
+     */
+    Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable chore) {
         Semaphore due = new Semaphore(0);
         threads.add(
                 Thread.ofPlatform()
                         .daemon()
                         .name(name)
                         .start(() -> {
+                            boolean again;
                             do {
                                 due.drainPermits();
-                                once(name, chore);
-                            } while (!pause(due, period));
+                                again = once(name, chore, needed);
+                            } while (!pause(due, again ? period : REST));
                         }));
         return due::release;
     }
 
-    private void once(String name, Runnable chore) {
+    /** Returns whether it is needed again soon; one that failed is. */
+    private boolean once(String name, Runnable chore, BooleanSupplier needed) {
         try {
             chore.run();
             groupAnswers(name);
+            return needed.getAsBoolean();
         } catch (StorageException e) {
             if (e.code() == ErrorCode.UNAVAILABLE) {
                 groupIsSilent(name, e);
@@ -60,6 +75,7 @@ final class Chores implements AutoCloseable {
             // Without its heartbeat, say, a server is gone for the cluster until it starts again.
             LOG.error("{} failed, and is tried again", name, e);
         }
+        return true;
     }
 
     /** All of them wait for the metadata group, again and again: that is one event. */

@@ -87,8 +87,7 @@ final class DeviceScrub {
         if (steps % STEPS_BETWEEN_CHECKS == 0) {
             left -= checkKnown(left);
         }
-        long since = System.currentTimeMillis() - progress.ended();
-        if (since >= 0 && since < pauseMillis) { // the clock may have been set back
+        if (restsFor(Duration.ZERO)) {
             return;
         }
         Optional<List<StoredMirror>> answered = mirrors();
@@ -108,6 +107,16 @@ final class DeviceScrub {
         if (steps % STEPS_BETWEEN_NOTES == 0) {
             file.write(progress);
         }
+    }
+
+    /** False if the steps that a resting chore leaves out would do nothing. */
+    boolean hasWork() {
+        return !known.isEmpty() || !restsFor(Chores.REST);
+    }
+
+    private boolean restsFor(Duration more) {
+        long since = System.currentTimeMillis() - progress.ended();
+        return since >= 0 && since + more.toMillis() < pauseMillis; // clocks are set back
     }
 
     private Optional<List<StoredMirror>> mirrors() {

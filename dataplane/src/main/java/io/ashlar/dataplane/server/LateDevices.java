@@ -35,6 +35,11 @@ final class LateDevices {
         this.take = take;
     }
 
+    /** Whether any is yet to come; on the thread that looks. */
+    boolean awaitsAny() {
+        return !waiting.isEmpty() || devices.lacksAny();
+    }
+
     /** Looks for them; to be called again and again, by one thread. */
     void look() {
         long now = System.nanoTime();

@@ -62,9 +62,18 @@ final class Notices {
          */
         void ifChanged(BooleanSupplier question) {
             Optional<Long> now = last.map(number::applyAsLong); // before: the answer is no older
-            if ((now.isEmpty() || !now.equals(answeredAt)) && question.getAsBoolean()) {
+            if (differs(now) && question.getAsBoolean()) {
                 answeredAt = now;
             }
+        }
+
+        /** Whether the last answer may not hold. */
+        boolean changed() {
+            return differs(last.map(number::applyAsLong));
+        }
+
+        private boolean differs(Optional<Long> now) {
+            return now.isEmpty() || !now.equals(answeredAt);
         }
     }
 }

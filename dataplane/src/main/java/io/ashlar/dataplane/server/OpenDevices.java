@@ -237,6 +237,11 @@ final class OpenDevices implements AutoCloseable {
         return found;
     }
 
+    /** Whether a device is missing. */
+    synchronized boolean lacksAny() {
+        return !missing.isEmpty();
+    }
+
     private boolean isHere(Missing one, long now) {
         return one.patience.over(now) && missing(one.device).isEmpty();
     }

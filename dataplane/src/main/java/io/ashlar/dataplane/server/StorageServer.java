@@ -183,9 +183,16 @@ public final class StorageServer implements AutoCloseable {
         Chores chores = closing(new Chores());
         Runnable followPlans = chores.every(CARE, "plans", upkeep::followPlans);
         notices.onChange(Notice::work, followPlans);
-        notices.onChange(Notice::work, chores.every(CARE, "care", upkeep::careForNeglected));
         notices.onChange(
-                Notice::servers, chores.every(READ_ADDRESSES, "addresses", upkeep::readAddresses));
+                Notice::work,
+                chores.whileNeeded(CARE, notices::work, "care", upkeep::careForNeglected));
+        notices.onChange(
+                Notice::servers,
+                chores.whileNeeded(
+                        READ_ADDRESSES,
+                        upkeep::lacksAddresses,
+                        "addresses",
+                        upkeep::readAddresses));
         chores.every(
                 HEARTBEAT,
                 "heartbeat",
@@ -224,7 +231,7 @@ public final class StorageServer implements AutoCloseable {
                             hosted.add(store); // not before: a shard would take its mirrors for new
                             watch.accept(store);
                         });
-        chores.every(FIND_DEVICES, "missing devices", late::look);
+        chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
     }
 
     /**
@@ -297,7 +304,8 @@ public final class StorageServer implements AutoCloseable {
         if (pace.bytesPerSecond() > 0) {
             DeviceScrub scrub =
                     new DeviceScrub(store, new ScrubFile(directory), pace, reports, counted);
-            chores.every(DeviceScrub.STEP, "scrub-" + store.device(), scrub::step);
+            chores.whileNeeded(
+                    DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
         }
         return new DeviceWatch(store, directory, counted);
     }

@@ -87,6 +87,11 @@ final class Upkeep {
         servers.ifChanged(this::listServers);
     }
 
+    /** Whether {@link #readAddresses} would ask; on its thread. */
+    boolean lacksAddresses() {
+        return servers.changed();
+    }
+
     private boolean listServers() {
         if (client.ask(new Query.ListServers()) instanceof Answer.Servers found) {
             addresses.update(found.servers());

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -58,6 +60,26 @@ final class ChoresTest {
             assertTrue(first.await(20, TimeUnit.SECONDS));
             atOnce.run();
             assertTrue(second.await(20, TimeUnit.SECONDS));
+        }
+    }
+
+    /** Beside one that is needed, and done a hundred times meanwhile. */
+    @Test
+    void aChoreRestsWhileItIsNotNeededAndGoesOnWhenItIsWoken() throws InterruptedException {
+        Semaphore done = new Semaphore(0);
+        AtomicBoolean needed = new AtomicBoolean();
+        CountDownLatch others = new CountDownLatch(100);
+        try (Chores chores = new Chores()) {
+            Duration period = Duration.ofMillis(1);
+            Runnable wake = chores.whileNeeded(period, needed::get, "resting", done::release);
+            assertTrue(done.tryAcquire(20, TimeUnit.SECONDS));
+            chores.every(period, "other", others::countDown);
+            assertTrue(others.await(20, TimeUnit.SECONDS));
+            assertEquals(0, done.availablePermits());
+
+            needed.set(true);
+            wake.run();
+            assertTrue(done.tryAcquire(10, 20, TimeUnit.SECONDS));
         }
     }
 
