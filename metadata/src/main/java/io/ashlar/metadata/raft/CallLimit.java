@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.retry.RetryPolicy;
@@ -70,6 +71,13 @@ final class CallLimit implements RetryPolicy {
                 TimeUnit.NANOSECONDS);
     }
 
+    /** Only the first: the peer that is named may be gone, and be named again and again. */
+    private static boolean isFirstRedirect(Event event) {
+        return event.getAttemptCount() == 1
+                && event.getCause() instanceof NotLeaderException elsewhere
+                && elsewhere.getSuggestedLeader() != null;
+    }
+
     @Override
     public Action handleAttemptFailure(Event event) {
         // A peer that cannot find the leader for a read: ask for the leader instead of waiting.
@@ -79,7 +87,7 @@ final class CallLimit implements RetryPolicy {
         if (lost || over()) {
             return NO_RETRY_ACTION;
         }
-        TimeDuration pause = pause();
+        TimeDuration pause = isFirstRedirect(event) ? TimeDuration.ZERO : pause();
         return new Action() {
             @Override
             public boolean shouldRetry() {
