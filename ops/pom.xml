@@ -78,6 +78,21 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Else each metadata peer unpacks it when it starts. -->
+            <id>native</id>
+            <phase>package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>rocksdbjni</includeArtifactIds>
+              <includes>librocksdbjni-linux64.so</includes>
+              <outputDirectory>${project.build.directory}/native</outputDirectory>
+              <!-- Always: it must be of the jar's version, whichever is the newer. -->
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+          <execution>
             <id>class-path</id>
             <phase>package</phase>
             <goals>

@@ -18,6 +18,9 @@ public record ByteSize(long bytes) {
             Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([KMGTPE]?)(I?B?)", Pattern.CASE_INSENSITIVE);
     private static final String UNITS = "KMGTPE";
 
+    /** So many always fit a {@code long}. */
+    private static final int SAFE_DIGITS = 18;
+
     /** Checks the bound. */
     public ByteSize {
         if (bytes < 0) {
@@ -40,13 +43,19 @@ public record ByteSize(long bytes) {
         String unit = m.group(2).toUpperCase(Locale.ROOT);
         boolean decimal = m.group(3).equalsIgnoreCase("B") && !unit.isEmpty();
         int power = unit.isEmpty() ? 0 : UNITS.indexOf(unit.charAt(0)) + 1;
-        BigDecimal factor = BigDecimal.valueOf(decimal ? 1000 : 1024).pow(power);
         try {
-            return new ByteSize(new BigDecimal(m.group(1)).multiply(factor).longValueExact());
+            return new ByteSize(times(m.group(1), Math.powExact(decimal ? 1000L : 1024L, power)));
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not a whole number of bytes below 8 EiB", e);
         }
+    }
+
+    /** The first {@link BigDecimal} costs a start 40 ms. */
+    private static long times(String number, long factor) {
+        return number.contains(".") || number.length() > SAFE_DIGITS
+                ? new BigDecimal(number).multiply(BigDecimal.valueOf(factor)).longValueExact()
+                : Math.multiplyExact(Long.parseLong(number), factor);
     }
 
     /** The largest binary unit in which the number has at most two decimals, as {@code 1.5TiB}. */
@@ -61,7 +70,7 @@ public record ByteSize(long bytes) {
         }
         String unit = UNITS.charAt(power - 1) + "iB";
         if (Long.numberOfTrailingZeros(bytes) >= 10 * power) {
-            return (bytes >>> (10 * power)) + unit; // the first BigDecimal costs a start 40 ms
+            return (bytes >>> (10 * power)) + unit;
         }
         BigDecimal value =
                 BigDecimal.valueOf(bytes)

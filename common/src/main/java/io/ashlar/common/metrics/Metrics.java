@@ -5,6 +5,7 @@ import com.codahale.metrics.jmx.JmxReporter;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
@@ -25,18 +26,24 @@ public final class Metrics implements AutoCloseable {
     public static final String DOMAIN = "ashlar";
 
     private final MetricRegistry registry = new MetricRegistry();
-    private final JmxReporter reporter = JmxReporter.forRegistry(registry).inDomain(DOMAIN).build();
-    private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     private final Map<ObjectName, RecordBean> shown = new HashMap<>();
-    private boolean exported;
+
+    /** Made by the export: the first use of JMX takes a quarter of a second. */
+    private Optional<JmxReporter> reporter = Optional.empty();
 
     /** Makes a registry that is not exported until {@link #export()}. */
     public Metrics() {}
 
     /** Begins the export through the platform's MBean server. */
-    public synchronized void export() {
-        exported = true;
-        reporter.start();
+    public void export() {
+        exportTo(ManagementFactory.getPlatformMBeanServer()); // without the lock: it may take long
+    }
+
+    private synchronized void exportTo(MBeanServer server) {
+        JmxReporter meters =
+                JmxReporter.forRegistry(registry).registerWith(server).inDomain(DOMAIN).build();
+        reporter = Optional.of(meters);
+        meters.start();
         shown.forEach(this::register);
     }
 
@@ -57,7 +64,7 @@ public final class Metrics implements AutoCloseable {
         hide(object);
         RecordBean bean = new RecordBean(shape, reading);
         shown.put(object, bean);
-        if (exported) {
+        if (reporter.isPresent()) {
             register(object, bean);
         }
     }
@@ -68,7 +75,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     private void hide(ObjectName object) {
-        if (shown.remove(object) != null && exported) {
+        if (shown.remove(object) != null && reporter.isPresent()) {
             unregister(object);
         }
     }
@@ -83,7 +90,7 @@ public final class Metrics implements AutoCloseable {
 
     private void register(ObjectName object, RecordBean bean) {
         try {
-            server.registerMBean(bean, object);
+            ManagementFactory.getPlatformMBeanServer().registerMBean(bean, object);
         } catch (JMException e) {
             throw new IllegalStateException("another part of this process shows " + object, e);
         }
@@ -91,7 +98,7 @@ public final class Metrics implements AutoCloseable {
 
     private void unregister(ObjectName object) {
         try {
-            server.unregisterMBean(object);
+            ManagementFactory.getPlatformMBeanServer().unregisterMBean(object);
         } catch (InstanceNotFoundException e) {
             throw new IllegalStateException("somebody else has hidden " + object, e);
         } catch (JMException e) {
@@ -102,11 +109,11 @@ public final class Metrics implements AutoCloseable {
     /** Ends the export. */
     @Override
     public synchronized void close() {
-        reporter.close();
-        if (exported) {
+        if (reporter.isPresent()) {
+            reporter.get().close();
             shown.keySet().forEach(this::unregister);
         }
         shown.clear();
-        exported = false;
+        reporter = Optional.empty();
     }
 }

@@ -16,11 +16,15 @@ final class ByteSizeTest {
         assertEquals(2L << 30, ByteSize.parse("2g").bytes());
         assertEquals(10_000_000_000L, ByteSize.parse("10GB").bytes());
         assertEquals(3L << 39, ByteSize.parse("1.5 TiB").bytes());
+        assertEquals(Long.MAX_VALUE, ByteSize.parse("9223372036854775807").bytes());
     }
 
     @Test
     void refusesWhatIsNoSizeAndSaysSo() {
-        for (String text : new String[] {"", "x", "-1", "1.5", "12QiB", "9EiB", "4 KiB x"}) {
+        for (String text :
+                new String[] {
+                    "", "x", "-1", "1.5", "12QiB", "9EiB", "9223372036854775808", "4 KiB x"
+                }) {
             String message =
                     assertThrows(IllegalArgumentException.class, () -> ByteSize.parse(text), text)
                             .getMessage();

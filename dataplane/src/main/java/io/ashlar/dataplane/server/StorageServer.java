@@ -81,7 +81,6 @@ public final class StorageServer implements AutoCloseable {
             Deque<AutoCloseable> parts) {
         this.parts = parts;
         this.config = config;
-        Thread.ofPlatform().daemon().name("link").start(StorageServer::linkNativeCode);
         ClusterId cluster = clusterOf(client);
         ServerIdentity identity =
                 ServerIdentity.of(config.directory(), config.server(), cluster, client);
@@ -250,10 +249,10 @@ public final class StorageServer implements AutoCloseable {
         }
     }
 
-    /** Takes a tenth of a second, and the metadata group longer to answer. */
-    private static void linkNativeCode() {
-        Transport _ = Transport.best();
+    /** Links native code ahead of its first use, so that a server starts sooner. */
+    public static void link() {
         LogStore.link();
+        Transport _ = Transport.best();
     }
 
     /** A group that was started a moment ago needs a leader first. */

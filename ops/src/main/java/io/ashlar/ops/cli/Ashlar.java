@@ -59,6 +59,8 @@ public final class Ashlar {
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] args) {
         Preloading.begin();
+        // No option is of these types, and picocli would load them all.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         // gRPC inside Ratis logs through java.util.logging: into our log, not onto the terminal.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();

@@ -12,6 +12,7 @@ import io.ashlar.metadata.raft.SurvivingPeer;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.MetadataProcess;
+import io.ashlar.ops.daemon.Preloading;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.report.CheckReport;
 import io.ashlar.ops.report.DoneReport;
@@ -72,6 +73,7 @@ final class MetadataCommand implements Runnable {
 
     @Override
     public void run() {
+        Preloading.awaitLog();
         PeerConfig config = config();
         HangupSignal.reads(config.tls().stream().toList());
         MetadataProcess process = MetadataProcess.start(config);

@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.Problem;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.HangupSignal;
+import io.ashlar.ops.daemon.Preloading;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.daemon.ServerProcess;
 import io.ashlar.ops.report.DoneReport;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import javax.management.MBeanServerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -175,14 +177,24 @@ final class ServerCommand implements Runnable {
 
     @Override
     public void run() {
+        Preloading.awaitLog();
         ServerConfig config = config();
         HangupSignal.reads(config.security().reloadables());
+        // An agent has started JMX already. Whoever attaches later takes longer than the export.
+        boolean watched =
+                metrics.isPresent() || !MBeanServerFactory.findMBeanServer(null).isEmpty();
+        if (watched) {
+            Preloading.management();
+        }
         ServerProcess process = ServerProcess.start(config, session.group());
-        process.exportMetrics();
+        if (watched) {
+            process.exportMetrics();
+        }
         Daemon.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
-                Scraped.at(metrics, process));
+                Scraped.at(metrics, process),
+                watched ? () -> {} : process::exportMetrics);
     }
 
     private ServerConfig config() {

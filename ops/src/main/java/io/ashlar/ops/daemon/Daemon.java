@@ -28,6 +28,12 @@ public final class Daemon {
      * @throws StorageException {@code IO} if the ready file cannot be written; the part is closed
      */
     public static void serve(String name, Optional<Path> readyFile, AutoCloseable part) {
+        serve(name, readyFile, part, () -> {});
+    }
+
+    /** The same, and does {@code afterwards} what nobody has to wait for. */
+    public static void serve(
+            String name, Optional<Path> readyFile, AutoCloseable part, Runnable afterwards) {
         CountDownLatch closed = new CountDownLatch(1);
         Thread closing = new Thread(() -> close(name, part, closed), "shutdown");
         Runtime.getRuntime().addShutdownHook(closing);
@@ -40,6 +46,7 @@ public final class Daemon {
             throw e;
         }
         LOG.info("{} serves", name);
+        afterwards.run();
         await(closed);
     }
 

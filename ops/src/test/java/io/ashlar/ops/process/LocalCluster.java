@@ -132,6 +132,19 @@ final class LocalCluster implements AutoCloseable {
         control(directory, "restart", process);
     }
 
+    /** The same with more options for its JVM. */
+    void restartWith(String process, String javaOptions) {
+        Program.run(
+                COMMAND_LIMIT,
+                "env",
+                "ASHLAR_DAEMON_JAVA_OPTS=" + javaOptions,
+                OPS + "/local-cluster",
+                "restart",
+                process,
+                "--dir",
+                directory.toString());
+    }
+
     /** Has all processes read their files again; returns when each has logged this. */
     void hangUp(String answer) {
         env().get("pids").fieldNames().forEachRemaining(process -> hangUp(process, answer));

@@ -1,0 +1,79 @@
+package io.ashlar.ops.daemon;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.DefaultJoranConfigurator;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import java.util.List;
+
+/**
+ * What is logged, and how; in code, because reading XML would delay each start. Commands print
+ * results and one-line errors, nothing else; the launcher sets {@code ashlar.log=INFO} for daemons.
+ * A file named by {@code logback.configurationFile} replaces all of it.
+ */
+public final class LogSetup extends ContextAwareBase implements Configurator {
+    private static final String LINE =
+            "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0} %msg%n";
+
+    /**
+     * These tell of every call to another peer that fails, with its stack trace, and of every pause
+     * above 0.3 s. The peers say themselves who leads, who does not answer, and why.
+     */
+    private static final List<String> RATIS_CALLS =
+            List.of(
+                    "org.apache.ratis.client",
+                    "org.apache.ratis.grpc",
+                    "org.apache.ratis.server.leader",
+                    "org.apache.ratis.server.RaftServer$Division",
+                    "org.apache.ratis.server.impl.LeaderElection",
+                    "org.apache.ratis.util.JvmPauseMonitor");
+
+    /** For Logback, which finds it as a service. */
+    public LogSetup() {}
+
+    @Override
+    public ExecutionStatus configure(LoggerContext logs) {
+        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null && readsFile(logs)) {
+            return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+        }
+        Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(level("ashlar.log"));
+        root.addAppender(standardError(logs));
+        logs.getLogger("org.apache.ratis").setLevel(level("ashlar.log.ratis"));
+        for (String name : RATIS_CALLS) {
+            logs.getLogger(name).setLevel(level("ashlar.log.ratis.calls"));
+        }
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** False if it is not there: Logback by itself would then print all to standard output. */
+    private static boolean readsFile(LoggerContext logs) {
+        DefaultJoranConfigurator file = new DefaultJoranConfigurator();
+        file.setContext(logs);
+        return file.configure(logs) == ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    private static Level level(String property) {
+        return Level.toLevel(System.getProperty(property, "OFF"));
+    }
+
+    private static ConsoleAppender<ILoggingEvent> standardError(LoggerContext logs) {
+        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        encoder.setContext(logs);
+        encoder.setPattern(LINE);
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(logs);
+        appender.setName("stderr");
+        appender.setTarget("System.err");
+        appender.setEncoder(encoder);
+        appender.start();
+        return appender;
+    }
+}

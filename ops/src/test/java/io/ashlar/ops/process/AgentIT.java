@@ -1,0 +1,44 @@
+package io.ashlar.ops.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server with a Java agent, and without {@code --metrics}. */
+@ExtendWith(OnSharedCluster.class)
+class AgentIT {
+
+    /** With {@code AOTMode=on} a JVM ends if it cannot use its cache. */
+    @Test
+    void startsFromItsCacheAndExportsItsMetrics(LocalCluster cluster, @TempDir Path scratch)
+            throws IOException {
+        Path seen = scratch.resolve("seen");
+        cluster.restartWith("server-2", "-XX:AOTMode=on -javaagent:" + jar(scratch) + "=" + seen);
+        Await.until(
+                "the agent sees the loops",
+                Duration.ofMinutes(1),
+                () -> Files.exists(seen),
+                there -> there);
+    }
+
+    private static Path jar(Path directory) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().putValue("Premain-Class", WatchingAgent.class.getName());
+        String entry = WatchingAgent.class.getName().replace('.', '/') + ".class";
+        Path jar = directory.resolve("agent.jar");
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+            out.putNextEntry(new JarEntry(entry));
+            Files.copy(Path.of("target", "test-classes", entry), out);
+        }
+        return jar;
+    }
+}
