@@ -13,8 +13,8 @@ public final class Buffers {
 
     private static final int PAGE_BYTES = 8 << 10;
 
-    /** Chunks of 1 MiB: a loop that has little to do holds no more. */
-    private static final int CHUNK_ORDER = 7;
+    /** Chunks of 4 MiB: one holds a busy loop's buffers. Any further one is freed when empty. */
+    private static final int CHUNK_ORDER = 9;
 
     private static final int ARENAS = Math.min(16, Runtime.getRuntime().availableProcessors());
     private static final int CACHED_SMALL = 16;
