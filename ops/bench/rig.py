@@ -23,11 +23,16 @@ def output_of(*command: object) -> str:
     return done.stdout
 
 
+def stat_of(pid: int) -> list[str]:
+    """The fields behind the name of the process."""
+    stat = pathlib.Path(f"/proc/{pid}/stat").read_text()
+    return stat[stat.rindex(")") + 2:].split()
+
+
 def cpu_seconds(pids: Iterable[int]) -> float:
     total = 0
     for pid in pids:
-        stat = pathlib.Path(f"/proc/{pid}/stat").read_text()
-        fields = stat[stat.rindex(")") + 2:].split()
+        fields = stat_of(pid)
         total += int(fields[11]) + int(fields[12])
     return total / TICKS
 
