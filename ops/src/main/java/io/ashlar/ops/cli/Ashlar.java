@@ -59,8 +59,6 @@ public final class Ashlar {
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] args) {
         Preloading.begin();
-        // No option is of these types, and picocli would load them all.
-        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         // gRPC inside Ratis logs through java.util.logging: into our log, not onto the terminal.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
@@ -138,6 +136,8 @@ public final class Ashlar {
         session.group(environment.getOrDefault(GROUP_VARIABLE, ""));
         Optional.ofNullable(environment.get(TLS_VARIABLE)).map(Path::of).ifPresent(session::tls);
         Failures failures = new Failures(session);
+        // No option needs picocli's converters for these, and it would load them all.
+        System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
         Subcommands.neededFor(arguments, session, out, err).forEach(ashlar::addSubcommand);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))

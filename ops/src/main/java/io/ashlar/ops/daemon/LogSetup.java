@@ -23,7 +23,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     /**
      * These tell of every call to another peer that fails, with its stack trace, and of every pause
-     * above 0.3 s. The peers say themselves who leads, who does not answer, and why.
+     * above 0.5 s. The peers say themselves who leads, who does not answer, and why.
      */
     private static final List<String> RATIS_CALLS =
             List.of(

@@ -36,9 +36,11 @@ enum SystemCall {
             ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(STATE));
     private static final MethodHandle CALL = link();
 
-    @SuppressWarnings("ImmutableEnumChecker") // an address, without bytes
-    private final MemorySegment function =
-            Linker.nativeLinker().defaultLookup().findOrThrow(name().toLowerCase(Locale.ROOT));
+    private final long address =
+            Linker.nativeLinker()
+                    .defaultLookup()
+                    .findOrThrow(name().toLowerCase(Locale.ROOT))
+                    .address();
 
     @SuppressWarnings("restricted") // the functions above, as said there
     private static MethodHandle link() {
@@ -55,6 +57,7 @@ enum SystemCall {
      * {@code int}, only the low half of the result means anything.
      */
     long call(long a, long b, long c, long d, long e, long f) {
+        MemorySegment function = MemorySegment.ofAddress(address);
         try {
             return (long) CALL.invokeExact(function, LAST.get(), a, b, c, d, e, f);
         } catch (RuntimeException | Error broken) {
