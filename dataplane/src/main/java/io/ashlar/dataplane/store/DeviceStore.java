@@ -54,8 +54,9 @@ public interface DeviceStore extends AutoCloseable {
     }
 
     /**
-     * A hint, true until told otherwise: whether clients are going to read from this mirror. If
-     * not, its large writes need no page cache. From any thread.
+     * A hint, whether clients are going to read from this mirror. If not, its large writes need no
+     * page cache. It is taken for true at first, and wears off while only large writes come. From
+     * any thread.
      */
     default void expectReads(MirrorId mirror, boolean expected) {}
 

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.common.id.MirrorId;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -19,7 +19,11 @@ final class CacheBypass {
     /** So many smaller ones follow a large one: each change of the way costs such a trip, too. */
     static final int FOLLOWERS = 8;
 
-    private final Set<MirrorId> unread = ConcurrentHashMap.newKeySet();
+    /** So much in long records, without one read, is a restore or a copy: nobody reads it soon. */
+    static final long STREAM_BYTES = 64L << 20;
+
+    /** What each mirror was given in long records since it was last read. */
+    private final Map<MirrorId, Long> unread = new ConcurrentHashMap<>();
 
     /** Of the batch that is being gathered: what needs no cache. */
     private long bulkBytes;
@@ -32,13 +36,14 @@ final class CacheBypass {
         if (expected) {
             unread.remove(mirror);
         } else {
-            unread.add(mirror);
+            unread.put(mirror, STREAM_BYTES);
         }
     }
 
     /** The batch has one more change, with so many bytes of blocks. */
     void gathered(MirrorId mirror, int bytes) {
-        if (bytes >= LONG_RECORD_BYTES && unread.contains(mirror)) {
+        if (bytes >= LONG_RECORD_BYTES
+                && unread.merge(mirror, (long) bytes, Long::sum) > STREAM_BYTES) {
             bulkBytes += bytes;
         }
     }

@@ -37,6 +37,17 @@ final class CacheBypassTest {
     }
 
     @Test
+    void aLongStreamIsTakenUntilItsMirrorIsReadAgain() {
+        for (int round = 0; round < 2; round++) {
+            for (long bytes = 0; bytes < CacheBypass.STREAM_BYTES; bytes += 2 * LONG) {
+                assertFalse(takes(LONG, READ, READ));
+            }
+            assertTrue(takes(LONG, READ, READ));
+            bypass.expectReads(READ, true);
+        }
+    }
+
+    @Test
     void shortRecordsStayInTheCacheHoweverManyTheyAre() {
         for (int i = 0; i < 100; i++) {
             bypass.gathered(UNREAD, 4096);
