@@ -300,6 +300,8 @@
             </goals>
             <configuration>
               <version>[25,26)</version>
+              <!-- Also if it is Maven's own: without a toolchain, the exec plugin takes the PATH's. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
