@@ -17,18 +17,20 @@ public final class PrometheusExporter implements Exporter {
 
     private static final String RULES = "exporter.yaml";
 
-    /** For {@link java.util.ServiceLoader}. */
-    public PrometheusExporter() {}
+    private final PrometheusRegistry registry = new PrometheusRegistry();
 
-    @Override
-    public Export serve(InetSocketAddress address) throws IOException {
-        PrometheusRegistry registry = new PrometheusRegistry();
+    /** Starts JMX and reads the rules, which takes most of the time. */
+    public PrometheusExporter() {
         try (InputStream rules = PrometheusExporter.class.getResourceAsStream(RULES)) {
             new JmxCollector(Objects.requireNonNull(rules, RULES)).register(registry);
-        } catch (MalformedObjectNameException e) {
+        } catch (IOException | MalformedObjectNameException e) {
             throw new IllegalStateException(RULES, e);
         }
         JvmMetrics.builder().register(registry);
+    }
+
+    @Override
+    public Export serve(InetSocketAddress address) throws IOException {
         HTTPServer server =
                 HTTPServer.builder()
                         .inetAddress(address.getAddress())

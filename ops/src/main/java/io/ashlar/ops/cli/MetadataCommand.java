@@ -76,11 +76,12 @@ final class MetadataCommand implements Runnable {
         Preloading.awaitLog();
         PeerConfig config = config();
         HangupSignal.reads(config.tls().stream().toList());
+        Scraped scraped = new Scraped(metrics);
         MetadataProcess process = MetadataProcess.start(config);
         Daemon.serve(
                 "metadata peer " + config.id() + " on " + process.address(),
                 readyFile,
-                Scraped.at(metrics, process));
+                scraped.around(process));
     }
 
     private PeerConfig config() {

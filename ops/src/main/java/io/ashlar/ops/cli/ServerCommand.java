@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import javax.management.MBeanServerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -180,21 +179,14 @@ final class ServerCommand implements Runnable {
         Preloading.awaitLog();
         ServerConfig config = config();
         HangupSignal.reads(config.security().reloadables());
-        // An agent has started JMX already. Whoever attaches later takes longer than the export.
-        boolean watched =
-                metrics.isPresent() || !MBeanServerFactory.findMBeanServer(null).isEmpty();
-        if (watched) {
-            Preloading.management();
-        }
+        Scraped scraped = new Scraped(metrics);
         ServerProcess process = ServerProcess.start(config, session.group());
-        if (watched) {
-            process.exportMetrics();
-        }
+        Runnable whenReady = scraped.exportInTime(process::exportMetrics);
         Daemon.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
-                Scraped.at(metrics, process),
-                watched ? () -> {} : process::exportMetrics);
+                scraped.around(process),
+                whenReady);
     }
 
     private ServerConfig config() {

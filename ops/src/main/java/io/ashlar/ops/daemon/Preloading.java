@@ -4,6 +4,9 @@ import io.ashlar.dataplane.server.StorageServer;
 import io.ashlar.metadata.raft.MetadataPeer;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.management.MBeanServer;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
@@ -13,7 +16,7 @@ public final class Preloading {
     /** The launcher names the daemon that this process will be. */
     private static final String ROLE = "ashlar.daemon";
 
-    private static final Duration AT_EXIT = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private Preloading() {}
 
@@ -22,6 +25,8 @@ public final class Preloading {
         switch (System.getProperty(ROLE, "")) {
             case "metadata" -> {
                 Thread loading = beside(Preloading::peer);
+                // One that is refused at once would leave half of RocksDB in the temporary
+                // directory.
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> await(loading)));
             }
             case "server" -> beside(StorageServer::link);
@@ -29,9 +34,14 @@ public final class Preloading {
         }
     }
 
-    /** The same for JMX, which a server needs only if somebody watches it. */
-    public static void management() {
-        beside(ManagementFactory::getPlatformMBeanServer);
+    /** The same for something that is made; the result waits for it. */
+    static <T> Supplier<T> ahead(Supplier<T> making) {
+        AtomicReference<Optional<T>> made = new AtomicReference<>(Optional.empty());
+        Thread loading = beside(() -> made.set(Optional.of(making.get())));
+        return () -> {
+            await(loading);
+            return made.get().orElseGet(making);
+        };
     }
 
     /**
@@ -59,10 +69,9 @@ public final class Preloading {
         MBeanServer _ = ManagementFactory.getPlatformMBeanServer();
     }
 
-    /** A daemon that is refused at once would leave half of RocksDB in the temporary directory. */
     private static void await(Thread loading) {
         try {
-            loading.join(AT_EXIT.toMillis());
+            loading.join(PATIENCE.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

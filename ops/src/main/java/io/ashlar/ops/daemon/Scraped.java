@@ -8,32 +8,58 @@ import io.ashlar.common.metrics.Exporter;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Supplier;
+import javax.management.MBeanServerFactory;
 
-/** A daemon whose metrics Prometheus can read. */
+/** Who reads a daemon's metrics: Prometheus at an address, an agent, or nobody so far. */
 public final class Scraped {
+    private final Optional<HostPort> address;
+    private final boolean watched;
+    private final Supplier<Optional<Exporter>> exporter;
 
-    private Scraped() {}
+    /** Loads what they need beside the daemon's start; nothing listens yet. */
+    public Scraped(Optional<HostPort> address) {
+        this.address = address;
+        // An agent has started JMX already.
+        this.watched = address.isPresent() || !MBeanServerFactory.findMBeanServer(null).isEmpty();
+        this.exporter =
+                address.isPresent()
+                        ? Preloading.ahead(() -> ServiceLoader.load(Exporter.class).findFirst())
+                        : Optional::empty;
+    }
+
+    /**
+     * Fills JMX now if anybody watches. Whoever attaches later takes longer than that.
+     *
+     * @return what is left to do when the daemon is ready
+     */
+    public Runnable exportInTime(Runnable export) {
+        if (!watched) {
+            return export;
+        }
+        export.run();
+        return () -> {};
+    }
 
     /**
      * Answers scrapes as long as the part runs, if an address is given; else nothing listens.
      *
      * @throws StorageException if the address cannot be had; the part is closed
      */
-    public static AutoCloseable at(Optional<HostPort> address, AutoCloseable part) {
+    public AutoCloseable around(AutoCloseable part) {
         if (address.isEmpty()) {
             return part;
         }
-        Export exporter = open(address.get(), part);
+        Export export = open(address.get(), part);
         return () -> {
-            exporter.close();
+            export.close();
             part.close();
         };
     }
 
-    private static Export open(HostPort address, AutoCloseable part) {
+    private Export open(HostPort address, AutoCloseable part) {
         try {
-            return ServiceLoader.load(Exporter.class)
-                    .findFirst()
+            return exporter.get()
                     .orElseThrow(() ->
                             new StorageException(
                                     ErrorCode.NOT_FOUND,
