@@ -92,10 +92,14 @@ final class LocalCluster implements AutoCloseable {
     }
 
     private static String controlWith(String ops, Path directory, String... words) {
+        return Program.run(COMMAND_LIMIT, command(ops, directory, words).toArray(String[]::new));
+    }
+
+    private static List<String> command(String ops, Path directory, String... words) {
         List<String> command = new ArrayList<>(List.of(ops + "/local-cluster"));
         command.addAll(List.of(words));
         command.addAll(List.of("--dir", directory.toString()));
-        return Program.run(COMMAND_LIMIT, command.toArray(String[]::new));
+        return command;
     }
 
     void kill(String process) {
@@ -134,15 +138,10 @@ final class LocalCluster implements AutoCloseable {
 
     /** The same with more options for its JVM. */
     void restartWith(String process, String javaOptions) {
-        Program.run(
-                COMMAND_LIMIT,
-                "env",
-                "ASHLAR_DAEMON_JAVA_OPTS=" + javaOptions,
-                OPS + "/local-cluster",
-                "restart",
-                process,
-                "--dir",
-                directory.toString());
+        List<String> command =
+                new ArrayList<>(List.of("env", "ASHLAR_DAEMON_JAVA_OPTS=" + javaOptions));
+        command.addAll(command(OPS, directory, "restart", process));
+        Program.run(COMMAND_LIMIT, command.toArray(String[]::new));
     }
 
     /** Has all processes read their files again; returns when each has logged this. */
@@ -186,8 +185,7 @@ final class LocalCluster implements AutoCloseable {
 
     /** The same under way: a server serves once the metadata group does. */
     Program restarting(String process) {
-        return Program.start(
-                List.of(OPS + "/local-cluster", "restart", process, "--dir", directory.toString()));
+        return Program.start(command(OPS, directory, "restart", process));
     }
 
     JsonNode env() {

@@ -25,7 +25,7 @@ final class ChannelFile implements DeviceFile {
     private final FileChannel channel;
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
-    private Optional<DirectWriter> direct = Optional.empty();
+    private Optional<DirectWriter> directWriter = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
 
     ChannelFile(Path path, FileChannel channel) throws IOException {
@@ -52,9 +52,9 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public ByteSink uncached() {
-        if (direct.isEmpty()) {
+        if (directWriter.isEmpty()) {
             try {
-                direct = Optional.of(new DirectWriter(path));
+                directWriter = Optional.of(new DirectWriter(path));
             } catch (IOException | LinkageError e) {
                 LOG.debug("{} is written through the page cache only: {}", path, Reason.of(e));
             }
@@ -63,7 +63,7 @@ final class ChannelFile implements DeviceFile {
     }
 
     private void writeUncached(ByteBuffer source, long at) throws IOException {
-        int written = direct.isPresent() ? direct.get().write(source, at, length) : 0;
+        int written = directWriter.isPresent() ? directWriter.get().write(source, at, length) : 0;
         write(source, at + written);
     }
 
@@ -115,12 +115,12 @@ final class ChannelFile implements DeviceFile {
     @Override
     public ByteSource onDisk() {
         if (onDisk.isEmpty()) {
-            onDisk = Optional.of(direct());
+            onDisk = Optional.of(directReader());
         }
         return onDisk.get();
     }
 
-    private ByteSource direct() {
+    private ByteSource directReader() {
         try {
             return new DirectReader(path);
         } catch (IOException e) {
@@ -149,8 +149,8 @@ final class ChannelFile implements DeviceFile {
     @Override
     public void close() throws IOException {
         channel.close();
-        direct.ifPresent(DirectWriter::close);
-        direct = Optional.empty();
+        directWriter.ifPresent(DirectWriter::close);
+        directWriter = Optional.empty();
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
             cached = Optional.empty(); // closed once, however often this is
