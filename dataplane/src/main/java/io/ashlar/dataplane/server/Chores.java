@@ -5,11 +5,16 @@ import io.ashlar.common.error.StorageException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +32,9 @@ final class Chores implements AutoCloseable {
     private volatile boolean closed;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
+    /** Of those that are polled: what wakes one, and when. */
+    private final Map<Runnable, BooleanSupplier> resting = new ConcurrentHashMap<>();
+
     /** What the metadata group did not answer when it was done last. */
     private final Set<String> waiting = new HashSet<>();
 
@@ -36,7 +44,7 @@ final class Chores implements AutoCloseable {
      * @return has it done again at once
      */
     Runnable every(Duration period, String name, Runnable chore) {
-        return whileNeeded(period, () -> true, name, chore);
+        return paced(period, _ -> period, name, chore);
     }
 
     /**
@@ -44,27 +52,66 @@ final class Chores implements AutoCloseable {
      * time, on the chore's thread: whatever else makes it needed has it done at once.
      */
     Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable chore) {
+        return paced(period, _ -> needed.getAsBoolean() ? period : REST, name, chore);
+    }
+
+    /**
+     * The same, but {@link #poll} finds out when it is needed again. That is asked on any thread.
+     */
+    Runnable polled(Duration period, BooleanSupplier needed, String name, Runnable chore) {
+        return paced(
+                period,
+                wake -> {
+                    if (needed.getAsBoolean()) {
+                        return period;
+                    }
+                    resting.put(wake, needed);
+                    return REST;
+                },
+                name,
+                chore);
+    }
+
+    /** Wakes the chores that are {@link #polled}, rest, and are needed. */
+    void poll() {
+        resting.forEach((wake, needed) -> {
+            if (needed.getAsBoolean()) {
+                resting.remove(wake);
+                wake.run();
+            }
+        });
+    }
+
+    /**
+     * Does {@code chore} now and then again and again until closed.
+     *
+     * @param retry the pause after a failure
+     * @param pace tells any other pause; it is given what ends that early
+     * @return has it done again at once
+     */
+    Runnable paced(Duration retry, Function<Runnable, Duration> pace, String name, Runnable chore) {
         Semaphore due = new Semaphore(0);
+        Runnable wake = due::release;
         threads.add(
                 Thread.ofPlatform()
                         .daemon()
                         .name(name)
                         .start(() -> {
-                            boolean again;
+                            Duration next;
                             do {
                                 due.drainPermits();
-                                again = once(name, chore, needed);
-                            } while (!pause(due, again ? period : REST));
+                                next = once(name, chore, () -> pace.apply(wake)).orElse(retry);
+                            } while (!pause(due, next));
                         }));
-        return due::release;
+        return wake;
     }
 
-    /** Returns whether it is needed again soon; one that failed is. */
-    private boolean once(String name, Runnable chore, BooleanSupplier needed) {
+    /** Returns the pause; empty if it failed. */
+    private Optional<Duration> once(String name, Runnable chore, Supplier<Duration> pause) {
         try {
             chore.run();
             groupAnswers(name);
-            return needed.getAsBoolean();
+            return Optional.of(pause.get());
         } catch (StorageException e) {
             if (e.code() == ErrorCode.UNAVAILABLE) {
                 groupIsSilent(name, e);
@@ -75,7 +122,7 @@ final class Chores implements AutoCloseable {
             // Without its heartbeat, say, a server is gone for the cluster until it starts again.
             LOG.error("{} failed, and is tried again", name, e);
         }
-        return true;
+        return Optional.empty();
     }
 
     /** All of them wait for the metadata group, again and again: that is one event. */

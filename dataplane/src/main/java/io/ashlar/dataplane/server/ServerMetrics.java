@@ -30,6 +30,7 @@ final class ServerMetrics {
     private final List<DeviceWatch> devices = new CopyOnWriteArrayList<>();
     private final Instances<VolumeReading> volumes;
     private final Instances<PeerReading> peers;
+    private volatile boolean busy = true;
 
     ServerMetrics(
             Metrics metrics, List<Shard> shards, Supplier<Map<String, ClientTotals>> clients) {
@@ -54,6 +55,11 @@ final class ServerMetrics {
         return rates.now();
     }
 
+    /** Whether clients, coordinators or mirrors had anything to do here at the last look. */
+    boolean busy() {
+        return busy;
+    }
+
     /** How full the devices are. */
     List<ServerReport.DeviceSpace> space() {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
@@ -64,10 +70,12 @@ final class ServerMetrics {
         devices.forEach(DeviceWatch::look);
         Map<String, VolumeReading> coordinated = new HashMap<>();
         Map<String, PeerReading> needed = new HashMap<>();
+        boolean loopsWork = false;
         for (Shard shard : shards) {
             CompletableFuture<ShardReading> reading = new CompletableFuture<>();
             shard.execute(() -> reading.complete(shard.reading()));
             ShardReading now = reading.join();
+            loopsWork |= now.busy();
             coordinated.putAll(now.volumes());
             now.peers()
                     .forEach((peer, state) -> needed.merge(peer.name(), state, PeerReading::and));
@@ -77,5 +85,6 @@ final class ServerMetrics {
         coordinated.forEach((volume, reading) -> left.put(volume, reading.resyncLeftBytes()));
         rates.look(clients.get(), left, System.nanoTime());
         peers.update(needed);
+        busy = loopsWork || !rates.now().isEmpty();
     }
 }

@@ -49,7 +49,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A storage server: mirrors on its devices, volumes that it coordinates, and the front end through
@@ -180,7 +182,8 @@ public final class StorageServer implements AutoCloseable {
         ServerMetrics shown = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
         Chores chores = closing(new Chores());
-        Runnable followPlans = chores.every(CARE, "plans", upkeep::followPlans);
+        BooleanSupplier busy = () -> notices.work() || shown.busy();
+        Runnable followPlans = chores.polled(CARE, busy, "plans", upkeep::followPlans);
         notices.onChange(Notice::work, followPlans);
         notices.onChange(
                 Notice::work,
@@ -192,27 +195,38 @@ public final class StorageServer implements AutoCloseable {
                         upkeep::lacksAddresses,
                         "addresses",
                         upkeep::readAddresses));
-        chores.every(
-                HEARTBEAT,
-                "heartbeat",
+        Supplier<ServerReport> report =
                 () ->
-                        notices.heard(
-                                registration.heartbeat(
-                                        new ServerReport(
-                                                Version.CURRENT,
-                                                reach.unreached(System.nanoTime()),
-                                                shown.space(),
-                                                reconnections.done(),
-                                                shown.use(),
-                                                ServerReport.ABILITIES,
-                                                config.security().keys().ids()),
-                                        handover -> handOver(placements, handover),
-                                        reconnections::heard,
-                                        followPlans)));
-        chores.every(CHECK_REACH, "reach", () -> reach.look(addresses.known(), System.nanoTime()));
+                        new ServerReport(
+                                Version.CURRENT,
+                                reach.unreached(System.nanoTime()),
+                                shown.space(),
+                                reconnections.done(),
+                                shown.use(),
+                                ServerReport.ABILITIES,
+                                config.security().keys().ids());
+        chores.paced(
+                HEARTBEAT,
+                wake -> busy.getAsBoolean() ? HEARTBEAT : restingHeartbeat(client.rest(self, wake)),
+                "heartbeat",
+                () -> {
+                    chores.poll(); // what those chores find is of use only while the group answers
+                    notices.heard(
+                            registration.heartbeat(
+                                    report.get(),
+                                    handover -> handOver(placements, handover),
+                                    reconnections::heard,
+                                    followPlans));
+                });
+        chores.polled(
+                CHECK_REACH,
+                () -> reach.hasWork(addresses.known(), System.nanoTime()),
+                "reach",
+                () -> reach.look(addresses.known(), System.nanoTime()));
 
         chores.every(DROP_UNPLACED, "drop", upkeep::dropUnplaced);
-        chores.every(REPORT_DEVICES, "devices", upkeep::reportFailedDevices);
+        chores.polled(
+                REPORT_DEVICES, upkeep::hasFailedDevice, "devices", upkeep::reportFailedDevices);
         chores.every(READ_METRICS, "metrics", shown::look);
         ScrubReports reports = new ScrubReports(client, placements);
         Consumer<LogStore> watch =
@@ -273,6 +287,10 @@ public final class StorageServer implements AutoCloseable {
                 case Answer other -> throw new IllegalStateException("to a status query: " + other);
             }
         }
+    }
+
+    private static Duration restingHeartbeat(Duration allowed) {
+        return allowed.compareTo(HEARTBEAT) > 0 ? allowed : HEARTBEAT;
     }
 
     private static Runnable connect(

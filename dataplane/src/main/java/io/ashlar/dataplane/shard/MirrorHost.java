@@ -46,6 +46,7 @@ public final class MirrorHost {
     private final Map<ReplyPath, Long> numbers = new HashMap<>();
     private final List<DeviceStore> plugged = new ArrayList<>();
     private long nextPath = 1;
+    private boolean asked;
 
     MirrorHost(Shard shard, Local local, Devices devices, LoopLender lender) {
         this.lender = lender;
@@ -85,8 +86,16 @@ public final class MirrorHost {
         }
     }
 
+    /** Whether a coordinator has asked anything since the last call. */
+    boolean takeAsked() {
+        boolean was = asked;
+        asked = false;
+        return was;
+    }
+
     void received(ReplyPath path, ToMirror message) {
         lender.saw(message.request());
+        asked = true;
         Hosted hosted = mirrors.get(message.mirror());
         if (message.request() instanceof MirrorRequest.Fence fence) {
             if (hosted == null || !hosted.device().device().equals(fence.device())) {

@@ -9,5 +9,8 @@ import java.util.Map;
  *
  * @param volumes that are coordinated there, by name
  * @param peers to which it has, or needs, links
+ * @param busy whether its mirrors were asked since the last reading, or a coordinator has anything
+ *     to do
  */
-public record ShardReading(Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers) {}
+public record ShardReading(
+        Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {}

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  */
 final class Ticker {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventLoop loop;
     private final BooleanSupplier work;
@@ -37,6 +37,11 @@ final class Ticker {
             stop();
             start();
         }
+    }
+
+    /** Whether the last tick found no work, and none has come since. */
+    boolean idle() {
+        return idle;
     }
 
     void stop() {

@@ -150,7 +150,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     void start(String name) {
-        MetadataClient own = silence.around(RaftMetadataClient.connect(metadata));
+        start(name, silence::around);
+    }
+
+    /** The server talks to the group through what {@code around} makes of its client. */
+    void start(String name, UnaryOperator<MetadataClient> around) {
+        MetadataClient own = around.apply(RaftMetadataClient.connect(metadata));
         StorageServer server =
                 StorageServer.start(
                         setUp.apply(config(name)),

@@ -1,6 +1,8 @@
 package io.ashlar.metadata.api;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.model.Holder;
+import java.time.Duration;
 
 /**
  * The one door to the metadata group. Calls block (run them on virtual threads), find the leader by
@@ -23,6 +25,16 @@ public interface MetadataClient extends AutoCloseable {
      * @throws StorageException {@code UNAVAILABLE} if no leader answered in time
      */
     Answer ask(Query query);
+
+    /**
+     * How long a server that has nothing to do may wait with its next heartbeat; does not block.
+     *
+     * @param wake called when the group has news meanwhile, or is no longer heard; must not block
+     * @return zero unless the group is calm, and can wake the server
+     */
+    default Duration rest(Holder process, Runnable wake) {
+        return Duration.ZERO;
+    }
 
     @Override
     void close();

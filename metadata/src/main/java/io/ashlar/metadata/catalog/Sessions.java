@@ -49,6 +49,17 @@ public final class Sessions {
                 .toList();
     }
 
+    /** Whether all servers live, and no session can end within half a term. */
+    public boolean steady(TablesView tables, long now) {
+        for (ServerRow row : tables.servers().rows()) {
+            if (row.state() != ServerState.ALIVE
+                    || lastHeard(row).filter(at -> now - at <= termNanos / 2).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /**
      * A process is known to have ended: its session has, too, unless it was heard meanwhile.
      *

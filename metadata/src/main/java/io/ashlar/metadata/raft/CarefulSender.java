@@ -17,13 +17,34 @@ import org.slf4j.LoggerFactory;
  * Ratis says that it has caught up when all who send to new peers say so; a sender that has failed
  * is not asked, and the peer would count with nothing on its disk. So this one stays in its place:
  * it is found to make no progress, the change of the group fails, and the new peer asks again.
+ *
+ * <p>A follower at rest is sent fewer heartbeats. Election timeouts and the leader's lease do not
+ * change with that.
  */
 class CarefulSender extends GrpcLogAppender {
 
     private static final Logger LOG = LoggerFactory.getLogger(CarefulSender.class);
 
+    private final FollowerPace pace = new FollowerPace(System.nanoTime());
+
     CarefulSender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
         super(server, leader, follower);
+    }
+
+    @Override
+    public long getHeartbeatWaitTimeMs() {
+        FollowerInfo follower = getFollower();
+        long silent = follower.getLastRpcResponseTime().elapsedTimeMs();
+        long roundTrip = follower.getLastRespondedAppendEntriesSendTime().elapsedTimeMs() - silent;
+        return pace.rests(follower.getNextIndex(), silent, roundTrip, System.nanoTime())
+                ? FollowerPace.RESTING_MILLIS - follower.getLastHeartbeatSendTime().elapsedTimeMs()
+                : super.getHeartbeatWaitTimeMs();
+    }
+
+    @Override
+    public void triggerHeartbeat() {
+        pace.hurry(System.nanoTime());
+        super.triggerHeartbeat();
     }
 
     @Override

@@ -36,7 +36,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -54,7 +53,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What a leader does of its own: forms the cluster once, says through the log whose session ended
  * or began again, and plans where mirrors are to be and what schedules ask for. A thread of its own
- * looks at the sessions twenty times a session term and at the mirrors four times; on a peer that
+ * looks at the sessions and at the mirrors, as often as its {@link LookPace} says; on a peer that
  * does not lead it only watches that Ratis is alive, who is gone, and for peers that return while
  * nobody leads.
  */
@@ -70,12 +69,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     /** A look that fails again for the same reason is no news for a minute. */
     private static final long TOLD_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    /** In a session term. */
-    private static final int LOOKS = 20;
-
-    /** Planning may read every extent: it is due at one look in so many. */
-    private static final int LOOKS_A_PLAN = 5;
 
     private final PeerConfig config;
     private final Halt halt;
@@ -97,7 +90,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final ExecutorService ticker;
-    private final Semaphore urged = new Semaphore(0);
+    private final LookPace pace;
+    private final ServerStreams streams;
     private final PeerReconnect peerReconnect;
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed = Observed.NOTHING;
@@ -105,7 +99,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Bulletin bulletin = new Bulletin();
     private final Map<ServerId, Long> ended = new HashMap<>();
     private long ledTerm = -1;
-    private int looks;
+    private long lastApplied = -1;
 
     private String failure = "";
     private long failedAt;
@@ -115,6 +109,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.halt = halt;
         this.sessions = new Sessions(config.sessionTerm());
         this.backlog = new Backlog(config.sessionTerm().toNanos() / 4);
+        this.pace = new LookPace(config.sessionTerm(), System.nanoTime());
+        this.streams = new ServerStreams(config.sessionTerm(), this::stir, System.nanoTime());
         this.successor = new Successor(config.id());
         this.agenda = new AgendaWatch(config.id());
         Inquiry inquiry = new Inquiry(config.tls());
@@ -132,6 +128,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 new PeerReconnect(this::others, this::led, PeerReconnect::listens, this::reconnect);
     }
 
+    /** To be told of the servers' heartbeat streams. */
+    ServerStreams streams() {
+        return streams;
+    }
+
     /** Begins to look; the server is running. */
     void start(RaftServer running, LiveTables live) {
         synchronized (this) {
@@ -144,9 +145,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private void lookUntilClosed() {
         try {
             while (!ticker.isShutdown()) {
-                urged.drainPermits();
                 tick();
-                boolean _ = urged.tryAcquire(findPeers(), TimeUnit.NANOSECONDS);
+                pace.await(findPeers());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -155,7 +155,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private long pauseNanos() {
         if (division().filter(DivisionInfo::isLeader).isPresent()) {
-            return Math.min(FOLLOWING_NANOS, config.sessionTerm().toNanos() / LOOKS);
+            return pace.pauseNanos(System.nanoTime());
         }
         return led() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
     }
@@ -223,7 +223,13 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public void begin() {
-        urged.release();
+        stir();
+        pace.urge();
+    }
+
+    @Override
+    public void stir() {
+        pace.stir(System.nanoTime());
     }
 
     @Override
@@ -237,6 +243,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         synchronized (handovers) { // the caller may have the tables' lock, which comes after ours
             handovers.want(handover, System.nanoTime());
         }
+        streams.wake(System.nanoTime());
     }
 
     @Override
@@ -251,6 +258,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         synchronized (reconnects) {
             reconnects.want(reconnect, System.nanoTime());
         }
+        streams.wake(System.nanoTime());
     }
 
     @Override
@@ -309,7 +317,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             observed = Observed.NOTHING;
             return tables.orElseThrow().read(this::watch);
         }
-        boolean planning = looks++ % LOOKS_A_PLAN == 0;
+        boolean planning = pace.plans();
         if (planning) {
             tell();
         }
@@ -331,7 +339,15 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             sessions.restart();
         }
         List<Command> due = tables.orElseThrow().read(view -> due(view, planning));
-        agenda.look(tables.orElseThrow(), division.getInfo().getLastAppliedIndex(), observed);
+        long applied = division.getInfo().getLastAppliedIndex();
+        agenda.look(tables.orElseThrow(), applied, observed);
+        if (applied != lastApplied) {
+            streams.wake(now);
+        }
+        if (applied != lastApplied || applied < division.getRaftLog().getNextIndex() - 1) {
+            stir();
+        }
+        lastApplied = applied;
         return due;
     }
 
@@ -396,7 +412,14 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             serverNews.post(Reader.problems(view, observed));
         }
         probe.learn(view.servers().rows());
-        probe.knock(sessions.quiet(view, now), row -> ended(row, now));
+        probe.knock(
+                sessions.quiet(view, now).stream().filter(row -> !streams.has(row)).toList(),
+                row -> ended(row, now));
+        if (!due.isEmpty()
+                || !sessions.steady(view, now)
+                || !view.servers().rows().stream().allMatch(streams::has)) {
+            stir();
+        }
         return due;
     }
 

@@ -74,7 +74,7 @@ public final class MetadataPeer implements AutoCloseable {
                 new LogFiles(PeerDirectory.log(config.directory()), disk)
                         .check(directory.mayBeTorn());
             }
-            RaftServer server = build(config, directory, machine);
+            RaftServer server = build(config, directory, machine, duties.streams());
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
             Runnable begin = () -> duties.start(server, machine.tables());
@@ -110,9 +110,12 @@ public final class MetadataPeer implements AutoCloseable {
     }
 
     private static RaftServer build(
-            PeerConfig config, PeerDirectory directory, CatalogStateMachine machine)
+            PeerConfig config,
+            PeerDirectory directory,
+            CatalogStateMachine machine,
+            ServerStreams streams)
             throws IOException {
-        StreamedReads reads = new StreamedReads();
+        StreamedReads reads = new StreamedReads(streams);
         RaftServer.Builder builder =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +29,12 @@ final class PeerMetrics implements Export {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
     private static final long EVERY_MILLIS = 2000;
 
+    /** Files change without the log, too: RocksDB compacts. */
+    private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Of the peer's files, when so many entries were written and applied. */
+    private record Sizes(long entries, long at, long tables, long log) {}
+
     private final Metrics metrics;
     private final PeerConfig config;
     private final RaftServer server;
@@ -36,6 +43,7 @@ final class PeerMetrics implements Export {
     private final Instances<ClusterReading> clusters;
     private final Instances<ServerReading> servers;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private @Nullable Sizes sizes;
 
     PeerMetrics(Metrics metrics, PeerConfig config, RaftServer server, BooleanSupplier leads) {
         this.metrics = metrics;
@@ -45,7 +53,7 @@ final class PeerMetrics implements Export {
         this.peers = new Instances<>(metrics, "metadata", GroupReading.class);
         this.clusters = new Instances<>(metrics, "cluster", ClusterReading.class);
         this.servers = new Instances<>(metrics, "server", ServerReading.class);
-        Thread.ofVirtual().name(config.id() + "-metrics").start(this::run);
+        Thread.ofPlatform().daemon().name(config.id() + "-metrics").start(this::run);
     }
 
     private void run() {
@@ -82,6 +90,7 @@ final class PeerMetrics implements Export {
         RaftLog log = division.getRaftLog();
         long applied = info.getLastAppliedIndex();
         long committed = log.getLastCommittedIndex();
+        Sizes files = sizes(division, log.getNextIndex() + applied + log.getSnapshotIndex());
         return new GroupReading(
                 leading,
                 info.getLeaderId() != null,
@@ -92,8 +101,25 @@ final class PeerMetrics implements Export {
                 applied,
                 Math.max(0, committed - applied),
                 log.getSnapshotIndex(),
-                bytes(config.directory().resolve("tables")),
-                bytes(division.getRaftStorage().getStorageDir().getCurrentDir().toPath()));
+                files.tables(),
+                files.log());
+    }
+
+    private Sizes sizes(RaftServer.Division division, long entries) throws IOException {
+        long now = System.nanoTime();
+        if (sizes == null || sizes.entries() != entries || now - sizes.at() > MEASURE_NANOS) {
+            sizes =
+                    new Sizes(
+                            entries,
+                            now,
+                            bytes(config.directory().resolve("tables")),
+                            bytes(
+                                    division.getRaftStorage()
+                                            .getStorageDir()
+                                            .getCurrentDir()
+                                            .toPath()));
+        }
+        return sizes;
     }
 
     private static long bytes(Path directory) throws IOException {

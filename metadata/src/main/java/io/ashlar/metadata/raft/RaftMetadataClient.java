@@ -12,6 +12,7 @@ import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.model.Holder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -69,7 +70,7 @@ public final class RaftMetadataClient implements MetadataClient {
         this.limit = new CallLimit(limit);
         ClientId id = ClientId.randomId();
         this.anyPeer = new AnyPeer(id, Settings.client(), tls);
-        this.heartbeats = new Heartbeats(tls, Heartbeats.PATIENCE);
+        this.heartbeats = new Heartbeats(tls, Heartbeats.PATIENCE, ServerStreams.AWAKE);
         this.client =
                 RaftClient.newBuilder()
                         .setClientId(id)
@@ -134,9 +135,15 @@ public final class RaftMetadataClient implements MetadataClient {
         return streamed.orElseGet(() -> findLeaderWith(heartbeat));
     }
 
+    @Override
+    public Duration rest(Holder process, Runnable wake) {
+        return heartbeats.rest(process, wake);
+    }
+
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {
         Answer answer = call(heartbeat);
-        anyPeer.address(client.getLeaderId()).ifPresent(heartbeats::answeredBy);
+        anyPeer.address(client.getLeaderId())
+                .ifPresent(peer -> heartbeats.answeredBy(peer, heartbeat));
         return answer;
     }
 

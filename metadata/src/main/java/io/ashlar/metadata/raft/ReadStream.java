@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.model.Holder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -37,8 +38,19 @@ final class ReadStream implements AutoCloseable {
     /** An empty one is the stream's end. */
     private final BlockingQueue<Optional<ByteString>> answers = new LinkedBlockingQueue<>();
 
-    /** Begins to connect. */
-    ReadStream(String peer, Optional<SslContext> tls) {
+    private final Holder process;
+    private final Runnable woken;
+    private volatile Duration rest = Duration.ZERO;
+
+    /**
+     * Begins to connect.
+     *
+     * @param process whose heartbeats it is for
+     * @param woken called when the peer has news, and when the stream has ended; must not block
+     */
+    ReadStream(String peer, Optional<SslContext> tls, Holder process, Runnable woken) {
+        this.process = process;
+        this.woken = woken;
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(peer)
                         .proxyDetector(_ -> null)
@@ -47,7 +59,7 @@ final class ReadStream implements AutoCloseable {
                         .flowControlWindow(WINDOW_BYTES);
         channel = tls.map(builder::sslContext).orElseGet(builder::usePlaintext).build();
         call = channel.newCall(METHOD, CallOptions.DEFAULT);
-        call.start(new Listener(), new Metadata());
+        call.start(new Listener(), StreamTerms.of(process));
         call.request(1);
     }
 
@@ -61,6 +73,11 @@ final class ReadStream implements AutoCloseable {
                 answers.poll(patience.toNanos(), TimeUnit.NANOSECONDS), Optional.empty());
     }
 
+    /** How long the peer lets that process wait between two heartbeats; may be zero. */
+    Duration rest(Holder whose) {
+        return whose.equals(process) ? rest : Duration.ZERO;
+    }
+
     @Override
     public void close() {
         channel.shutdownNow();
@@ -68,16 +85,27 @@ final class ReadStream implements AutoCloseable {
 
     private final class Listener extends ClientCall.Listener<ByteString> {
         @Override
-        public void onMessage(ByteString answer) {
+        public void onHeaders(Metadata headers) {
+            rest = StreamTerms.rest(headers);
+        }
+
+        @Override
+        public void onMessage(ByteString message) {
+            if (message.equals(StreamTerms.WAKE)) {
+                call.request(1);
+                woken.run();
+                return;
+            }
             if (answers.isEmpty()) {
                 call.request(1);
             }
-            answers.add(Optional.of(answer));
+            answers.add(Optional.of(message));
         }
 
         @Override
         public void onClose(Status status, Metadata trailers) {
             answers.add(Optional.empty());
+            woken.run();
         }
     }
 

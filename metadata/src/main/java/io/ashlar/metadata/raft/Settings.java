@@ -30,8 +30,6 @@ final class Settings {
         // Whoever stops a machine or a process for a while finds it running when it goes on. Ratis
         // would close the peer; its log, term and leases are as good as after any other silence.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(3650, TimeUnit.DAYS));
-        // Ratis looks for such pauses at this pace, twice a second at the least.
-        RaftServerConfigKeys.setSleepDeviationThreshold(p, millis(500));
 
         // Only the address that was configured, never the wildcard.
         GrpcConfigKeys.Server.setHost(p, config.self().address().host());

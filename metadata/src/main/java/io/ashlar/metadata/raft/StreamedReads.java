@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.model.Holder;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
     private final ClientId self = ClientId.randomId();
+    private final ServerStreams streams;
     private volatile Optional<RaftServer> server = Optional.empty();
+
+    StreamedReads(ServerStreams streams) {
+        this.streams = streams;
+    }
 
     /** The same parameters, for a server that offers this beside the services of Ratis. */
     Parameters offeredWith(Parameters parameters) {
@@ -46,23 +52,72 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
     @Override
     public ServerCall.Listener<ByteString> startCall(
             ServerCall<ByteString, ByteString> call, Metadata headers) {
-        call.sendHeaders(new Metadata());
-        call.request(1);
-        return new ServerCall.Listener<>() {
-            @Override
-            public void onMessage(ByteString question) {
-                var _ = read(question).whenComplete((reply, _) -> answer(call, reply));
-            }
-        };
+        Stream stream = new Stream(call, StreamTerms.process(headers));
+        stream.open();
+        return stream;
     }
 
-    private static void answer(
-            ServerCall<ByteString, ByteString> call, @Nullable RaftClientReply reply) {
-        if (reply != null && reply.isSuccess() && call.isReady()) {
-            call.sendMessage(reply.getMessage().getContent());
+    /** Answers and wake-ups come from different threads, and gRPC takes one at a time. */
+    private final class Stream extends ServerCall.Listener<ByteString> {
+        private final ServerCall<ByteString, ByteString> call;
+        private final Optional<Holder> process;
+        private final Runnable wake = this::wake;
+        private boolean ended;
+
+        Stream(ServerCall<ByteString, ByteString> call, Optional<Holder> process) {
+            this.call = call;
+            this.process = process;
+        }
+
+        /** No wake-up gets ahead of the headers. */
+        synchronized void open() {
+            call.sendHeaders(
+                    process.map(known -> StreamTerms.of(streams.opened(known, wake)))
+                            .orElseGet(Metadata::new));
             call.request(1);
-        } else {
-            call.close(Status.UNAVAILABLE, new Metadata());
+        }
+
+        @Override
+        public void onMessage(ByteString question) {
+            var _ = read(question).whenComplete((reply, _) -> answer(reply));
+        }
+
+        private void answer(@Nullable RaftClientReply reply) {
+            if (reply == null || !reply.isSuccess()) {
+                close();
+            } else if (send(reply.getMessage().getContent())) {
+                call.request(1);
+            }
+        }
+
+        private void wake() {
+            boolean _ = send(StreamTerms.WAKE);
+        }
+
+        private synchronized boolean send(ByteString message) {
+            if (ended || !call.isReady()) {
+                close();
+                return false;
+            }
+            call.sendMessage(message);
+            return true;
+        }
+
+        private synchronized void close() {
+            if (!ended) {
+                ended = true;
+                call.close(Status.UNAVAILABLE, new Metadata());
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            onComplete();
+        }
+
+        @Override
+        public void onComplete() {
+            process.ifPresent(known -> streams.closed(known, wake));
         }
     }
 

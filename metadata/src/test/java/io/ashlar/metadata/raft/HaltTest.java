@@ -61,6 +61,9 @@ class HaltTest {
         public void begin() {}
 
         @Override
+        public void stir() {}
+
+        @Override
         public void heard(Query.Heartbeat heartbeat) {}
 
         @Override

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,13 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class HeartbeatsTest {
     private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);
+    private static final Holder PROCESS = new Holder(server(1), 1);
     private static final Duration LONG = Duration.ofSeconds(30);
 
     @TempDir private Path directory;
 
     private static Heartbeats to(Object address, Optional<TlsFiles> tls, Duration patience) {
-        Heartbeats heartbeats = new Heartbeats(tls, patience);
-        heartbeats.answeredBy(address.toString());
+        Heartbeats heartbeats = new Heartbeats(tls, patience, ServerStreams.AWAKE);
+        heartbeats.answeredBy(address.toString(), BEAT);
         return heartbeats;
     }
 
@@ -65,6 +70,45 @@ final class HeartbeatsTest {
             assertTrue(registered(known));
 
             assertEquals(Optional.empty(), stranger.send(BEAT));
+        }
+    }
+
+    @Test
+    void aRestingServerIsWokenByAChangeAndByTheEndOfItsLeader() throws Exception {
+        Semaphore woken = new Semaphore(0);
+        try (Heartbeats heartbeats = new Heartbeats(Optional.empty(), LONG, Duration.ZERO)) {
+            try (MetadataPeer peer = alone(Optional.empty());
+                    RaftMetadataClient client =
+                            new RaftMetadataClient(List.of(peer.address()), LONG)) {
+                assertEquals(Duration.ZERO, heartbeats.rest(PROCESS, woken::release));
+                heartbeats.answeredBy(peer.address().toString(), BEAT);
+                TestGroup.await(
+                        () -> client.ask(new Query.ShowStatus(true)) instanceof Answer.Status);
+                assertFalse(registered(heartbeats));
+                assertEquals(Duration.ZERO, heartbeats.rest(new Holder(server(2), 1), () -> {}));
+                assertEquals(Duration.ofMillis(800), heartbeats.rest(PROCESS, woken::release));
+
+                AtomicLong nonce = new AtomicLong();
+                TestGroup.await(() ->
+                        client.submit(register(2, nonce.incrementAndGet()))
+                                        instanceof Answer.Registered
+                                && woken.tryAcquire());
+
+                assertFalse(registered(heartbeats), "a wake-up is no answer");
+                assertTrue(heartbeats.rest(PROCESS, woken::release).isPositive());
+            }
+            assertTrue(woken.tryAcquire(LONG.toSeconds(), TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void aServerWithANewStreamDoesNotRest() {
+        try (MetadataPeer peer = alone(Optional.empty());
+                Heartbeats heartbeats =
+                        new Heartbeats(Optional.empty(), LONG, Duration.ofHours(1))) {
+            heartbeats.answeredBy(peer.address().toString(), BEAT);
+            assertTrue(heartbeats.send(BEAT).isPresent());
+            assertEquals(Duration.ZERO, heartbeats.rest(PROCESS, () -> {}));
         }
     }
 

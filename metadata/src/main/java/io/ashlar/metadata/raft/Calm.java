@@ -1,0 +1,26 @@
+package io.ashlar.metadata.raft;
+
+import java.time.Duration;
+
+/**
+ * Whether nothing has happened for a while. Thread-safe; time is passed in, as nanoseconds of any
+ * monotonic clock.
+ */
+final class Calm {
+    private final long afterNanos;
+    private volatile long disturbedAt;
+
+    /** Begins as if something had just happened. */
+    Calm(Duration after, long now) {
+        this.afterNanos = after.toNanos();
+        this.disturbedAt = now;
+    }
+
+    void disturb(long now) {
+        disturbedAt = now;
+    }
+
+    boolean holds(long now) {
+        return now - disturbedAt >= afterNanos;
+    }
+}
