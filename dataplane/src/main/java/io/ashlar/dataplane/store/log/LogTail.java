@@ -14,14 +14,13 @@ import java.util.function.LongSupplier;
  * {@link #flush}. A flush pads the last record to the disk's unit, so that no unit is written again
  * once it may have been synced: a torn write then harms nothing that was durable.
  *
- * <p>With {@code aheadBytes} zeros go out beyond the log's end, where nothing is yet: up to the end
- * of the memory page with each write, because a page written in part would have to be read first;
- * and into space that the file system has never written, before a small sync, because each sync
- * there costs it a commit of its own journal.
+ * <p>With {@code aheadBytes} zeros go out beyond the log's end, where nothing is yet: with each
+ * write ({@link CachePadding}), and into space that the file system has never written, before a
+ * small sync, because each sync there costs it a commit of its own journal.
  */
 final class LogTail {
 
-    private static final int PAGE = 4096;
+    private static final int PAGE = CachePadding.PAGE_BYTES;
     private static final byte[] ZEROS = new byte[PAGE];
 
     /** A sync of more than this is not made faster by preparing the space of the next. */
@@ -39,6 +38,7 @@ final class LogTail {
     private final LongSupplier salts;
     private final ByteBuffer buffer;
     private final CacheBypass bypass = new CacheBypass();
+    private final CachePadding padding = new CachePadding();
     private final int batchBytes;
     private final int aheadBytes;
     private final long firstNumber;
@@ -226,14 +226,14 @@ final class LogTail {
         if (buffer.position() == 0) {
             return;
         }
-        int padding = -buffer.position() & (superblock.unit() - 1);
-        if (padding > 0) {
+        int gap = -buffer.position() & (superblock.unit() - 1);
+        if (gap > 0) {
             Staged staged = last.orElseThrow();
             int end = buffer.position();
             buffer.position(staged.start);
-            header(staged.record, staged.payloadBytes, staged.bytes + padding, staged.number);
+            header(staged.record, staged.payloadBytes, staged.bytes + gap, staged.number);
             buffer.position(end);
-            zeros(padding);
+            zeros(gap);
         }
         writeOut();
     }
@@ -242,8 +242,8 @@ final class LogTail {
         last = Optional.empty();
         int bytes = buffer.position();
         if (aheadBytes > 0) {
-            int rest = (int) (-(bufferAt + bytes) & (PAGE - 1));
-            buffer.limit(buffer.capacity()).put(ZEROS, 0, rest);
+            buffer.limit(buffer.capacity());
+            zeros(padding.zerosBehind(bufferAt, bytes, Math.min(left(), buffer.remaining())));
         }
         ByteSink way = bypass.takes(bytes) ? uncached : log;
         way.write(buffer.flip(), bufferAt);
@@ -255,6 +255,7 @@ final class LogTail {
 
     /** Before a sync: sees to it that the next small one finds space that was written before. */
     void prepare(long syncing) throws IOException {
+        padding.synced();
         if (syncing <= SMALL_SYNC && prepared - end() < aheadBytes / 4) {
             long segmentEnd = segments.start(segment) + superblock.segmentBytes();
             zerosUpTo(Math.min(segmentEnd, end() + aheadBytes));
