@@ -10,9 +10,6 @@ import java.util.concurrent.TimeUnit;
  * Tells a link whose peer is gone without a word, frozen or cut off, from one that has nothing to
  * say (WIRE.md, "Links that fall silent"). A kernel answers for a frozen process, and a dead
  * machine resets nothing: only the peer's own loop can say that it is there. On the link's loop.
- *
- * <p>Guarantees that a link is not closed for the sleep of this very loop: after one, what came
- * meanwhile is read before silence is judged.
  */
 final class Heartbeat {
 
@@ -26,58 +23,58 @@ final class Heartbeat {
         void silent(Duration since);
     }
 
-    /** Beats within the time that a peer may be silent. */
-    private static final int BEATS = 4;
-
-    private final long everyNanos;
-    private final long silenceNanos;
+    private final LinkPace pace;
     private final Pulse pulse;
-    private long heardNanos = System.nanoTime();
-    private long beatNanos = heardNanos;
-    private Optional<ScheduledFuture<?>> beating = Optional.empty();
+    private Optional<EventLoop> loop = Optional.empty();
+    private Optional<ScheduledFuture<?>> next = Optional.empty();
 
     /**
      * Does nothing until {@link #start}.
      *
-     * @param silence of the peer that is suffered
+     * @param suffered silence of the peer
+     * @param asks whether the peer answers this side's signs of life
      */
-    Heartbeat(Duration silence, Pulse pulse) {
-        this.silenceNanos = silence.toNanos();
-        this.everyNanos = silenceNanos / BEATS;
+    Heartbeat(Duration suffered, boolean asks, Pulse pulse) {
+        this.pace = new LinkPace(suffered, asks, System.nanoTime());
         this.pulse = pulse;
     }
 
-    void start(EventLoop loop) {
-        heard();
-        beatNanos = heardNanos;
-        beating =
-                Optional.of(
-                        loop.scheduleWithFixedDelay( // after a sleep one beat, not all that it cost
-                                this::beat, everyNanos, everyNanos, TimeUnit.NANOSECONDS));
+    void start(EventLoop on) {
+        stop();
+        loop = Optional.of(on);
+        pace.restart(System.nanoTime());
+        schedule();
     }
 
     /** Something has come. */
     void heard() {
-        heardNanos = System.nanoTime();
+        pace.heard(System.nanoTime());
     }
 
-    long heardNanos() {
-        return heardNanos;
+    /** A message is sent; see {@link LinkPace#used}. */
+    void used(boolean routine) {
+        if (pace.used(routine)) {
+            loop.ifPresent(this::start);
+        }
     }
 
     private void beat() {
         long now = System.nanoTime();
-        boolean slept = now - beatNanos > 2 * everyNanos;
-        beatNanos = now;
-        if (!slept && now - heardNanos > silenceNanos) {
-            pulse.silent(Duration.ofNanos(now - heardNanos));
+        boolean tooLong = pace.tooLong(now);
+        schedule();
+        if (tooLong) {
+            pulse.silent(Duration.ofNanos(now - pace.heardAt()));
         } else {
             pulse.beat();
         }
     }
 
+    private void schedule() {
+        next = loop.map(on -> on.schedule(this::beat, pace.pauseNanos(), TimeUnit.NANOSECONDS));
+    }
+
     void stop() {
-        beating.ifPresent(task -> task.cancel(false));
-        beating = Optional.empty();
+        next.ifPresent(task -> task.cancel(false));
+        loop = Optional.empty();
     }
 }

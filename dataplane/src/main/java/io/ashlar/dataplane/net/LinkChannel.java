@@ -78,7 +78,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         this.home = home;
         this.handler = handler;
         Buffers.useForLink(channel);
-        heartbeat = new Heartbeat(patience(endpoint.config()), new Signs());
+        heartbeat = new Heartbeat(patience(endpoint.config()), called.isPresent(), new Signs());
         // A sign of life may wait behind megabytes on a slow network: that they go counts, too.
         outbox =
                 new Outbox(
@@ -259,6 +259,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
             return;
         }
         side.encode(message, writer);
+        heartbeat.used(/* routine= */ writer.type() == FrameType.ASK);
         if (!outbox.add(writer)) {
             endpoint.metrics().overflowed();
             close(
@@ -266,10 +267,6 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
                             + endpoint.config().maxOutboundBytes()
                             + " bytes wait for the network");
         }
-    }
-
-    long lastReceivedNanos() {
-        return heartbeat.heardNanos();
     }
 
     void close(String why) {

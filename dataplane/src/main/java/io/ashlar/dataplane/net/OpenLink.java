@@ -52,11 +52,6 @@ final class OpenLink<S> implements PeerLink<S> {
     }
 
     @Override
-    public long lastReceivedNanos() {
-        return line.lastReceivedNanos();
-    }
-
-    @Override
     public void close(String reason) {
         line.close(reason);
     }

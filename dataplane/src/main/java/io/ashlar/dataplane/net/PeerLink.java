@@ -36,9 +36,6 @@ public interface PeerLink<S> {
     /** Whether the peer knows of snapshots (WIRE.md, version 4). */
     boolean keepsSnapshots();
 
-    /** When bytes last came from the peer, as {@code System.nanoTime()}. */
-    long lastReceivedNanos();
-
     /** Ends the link. Nothing more is received; {@code down} follows, not within this call. */
     void close(String reason);
 }

@@ -67,11 +67,6 @@ final class Pair {
         }
 
         @Override
-        public long lastReceivedNanos() {
-            return 0;
-        }
-
-        @Override
         public void close(String reason) {
             throw new AssertionError(reason);
         }

@@ -21,7 +21,6 @@ import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.channel.ChannelException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -82,7 +81,7 @@ class LinkTest {
     @Test
     void theLargestFramesArriveBetweenSmallOnes() {
         rig.connect(rig.listen(0).address());
-        PeerLink<ToPeer> near = rig.near.awaitUp().link();
+        rig.near.awaitUp();
         PeerLink<FromPeer> far = rig.far.awaitUp().link();
         FromMirror large = messages.from(new MirrorReply.Blocks(1, messages.payload(256)));
         FromMirror small = messages.from(new MirrorReply.Flushed(2));
@@ -97,7 +96,6 @@ class LinkTest {
             assertEquals(small, rig.near.awaitMessage());
             assertEquals(large, rig.near.awaitMessage());
         }
-        assertTrue(System.nanoTime() - near.lastReceivedNanos() < TimeUnit.SECONDS.toNanos(20));
     }
 
     @Test

@@ -43,11 +43,10 @@ class SilenceTest {
     @Test
     void aLinkWithNothingToSayStaysUp() {
         rig.connect(rig.listen(0).address());
-        PeerLink<ToPeer> near = rig.near.awaitUp().link();
+        rig.near.awaitUp();
         rig.far.awaitUp();
         assertEquals(Optional.empty(), rig.near.within(3 * SILENCE.toMillis()));
         assertEquals(Optional.empty(), rig.far.within(0));
-        assertTrue(System.nanoTime() - near.lastReceivedNanos() < SILENCE.toNanos());
     }
 
     @Test

@@ -166,11 +166,6 @@ class ReachCheckTest {
         }
 
         @Override
-        public long lastReceivedNanos() {
-            throw unused();
-        }
-
-        @Override
         public void close(String reason) {
             throw unused();
         }

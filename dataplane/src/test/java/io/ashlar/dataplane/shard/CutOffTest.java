@@ -248,11 +248,6 @@ final class CutOffTest implements ControlPlane {
         }
 
         @Override
-        public long lastReceivedNanos() {
-            return System.nanoTime();
-        }
-
-        @Override
         public void close(String reason) {}
     }
 

@@ -94,11 +94,6 @@ final class ForwardLink implements PeerLink<FromPeer> {
     }
 
     @Override
-    public long lastReceivedNanos() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public void close(String reason) {
         cable.breakNow();
     }

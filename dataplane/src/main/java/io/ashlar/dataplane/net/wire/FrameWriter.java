@@ -132,6 +132,11 @@ public final class FrameWriter {
         return (FrameHeader.MAX_PAYLOAD_BYTES - payloadBytes) / Blocks.SIZE;
     }
 
+    /** Of the frame that was begun last. */
+    public FrameType type() {
+        return header.type();
+    }
+
     /** Length of the whole frame, before it is sealed. */
     public int length() {
         return frame.position() + payloadBytes;
