@@ -2,6 +2,7 @@ package io.ashlar.dataplane.server;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Grid;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ final class Chores implements AutoCloseable {
      * @return has it done again at once
      */
     Runnable every(Duration period, String name, Runnable chore) {
-        return paced(period, _ -> period, name, chore);
+        return paced(period, _ -> Duration.ofNanos(Grid.pauseNanos(period.toNanos())), name, chore);
     }
 
     /**

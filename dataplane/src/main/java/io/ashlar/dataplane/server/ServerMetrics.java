@@ -30,6 +30,7 @@ final class ServerMetrics {
     private final List<DeviceWatch> devices = new CopyOnWriteArrayList<>();
     private final Instances<VolumeReading> volumes;
     private final Instances<PeerReading> peers;
+    private long requests;
     private volatile boolean busy = true;
 
     ServerMetrics(
@@ -71,11 +72,14 @@ final class ServerMetrics {
         Map<String, VolumeReading> coordinated = new HashMap<>();
         Map<String, PeerReading> needed = new HashMap<>();
         boolean loopsWork = false;
+        long requestsBefore = requests;
+        requests = 0;
         for (Shard shard : shards) {
             CompletableFuture<ShardReading> reading = new CompletableFuture<>();
             shard.execute(() -> reading.complete(shard.reading()));
             ShardReading now = reading.join();
             loopsWork |= now.busy();
+            requests += now.requests();
             coordinated.putAll(now.volumes());
             now.peers()
                     .forEach((peer, state) -> needed.merge(peer.name(), state, PeerReading::and));
@@ -85,6 +89,6 @@ final class ServerMetrics {
         coordinated.forEach((volume, reading) -> left.put(volume, reading.resyncLeftBytes()));
         rates.look(clients.get(), left, System.nanoTime());
         peers.update(needed);
-        busy = loopsWork || !rates.now().isEmpty();
+        busy = loopsWork || requests != requestsBefore || !rates.now().isEmpty();
     }
 }

@@ -59,7 +59,6 @@ import java.util.function.Supplier;
  */
 public final class StorageServer implements AutoCloseable {
 
-    private static final Duration HEARTBEAT = Duration.ofMillis(400);
     private static final Duration READ_ADDRESSES = Duration.ofSeconds(1);
     private static final Duration CHECK_REACH = Duration.ofSeconds(1);
     private static final Duration CARE = Duration.ofSeconds(1);
@@ -181,6 +180,7 @@ public final class StorageServer implements AutoCloseable {
                                 (row, handler) -> connect(loop, endpoint, row, handler)));
         ServerMetrics shown = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
+        parts.push(client::endRest);
         Chores chores = closing(new Chores());
         BooleanSupplier busy = () -> notices.work() || shown.busy();
         Runnable followPlans = chores.polled(CARE, busy, "plans", upkeep::followPlans);
@@ -205,19 +205,18 @@ public final class StorageServer implements AutoCloseable {
                                 shown.use(),
                                 ServerReport.ABILITIES,
                                 config.security().keys().ids());
+        HeartbeatPace pace = new HeartbeatPace(report, busy, wake -> client.rest(self, wake));
         chores.paced(
-                HEARTBEAT,
-                wake -> busy.getAsBoolean() ? HEARTBEAT : restingHeartbeat(client.rest(self, wake)),
+                HeartbeatPace.AWAKE,
+                pace::pause,
                 "heartbeat",
-                () -> {
-                    chores.poll(); // what those chores find is of use only while the group answers
-                    notices.heard(
-                            registration.heartbeat(
-                                    report.get(),
-                                    handover -> handOver(placements, handover),
-                                    reconnections::heard,
-                                    followPlans));
-                });
+                () ->
+                        notices.heard(
+                                registration.heartbeat(
+                                        pace.begin(),
+                                        handover -> handOver(placements, handover),
+                                        reconnections::heard,
+                                        followPlans)));
         chores.polled(
                 CHECK_REACH,
                 () -> reach.hasWork(addresses.known(), System.nanoTime()),
@@ -228,6 +227,13 @@ public final class StorageServer implements AutoCloseable {
         chores.polled(
                 REPORT_DEVICES, upkeep::hasFailedDevice, "devices", upkeep::reportFailedDevices);
         chores.every(READ_METRICS, "metrics", shown::look);
+        chores.every( // apart from that look, which waits for a loop that hangs
+                READ_METRICS,
+                "waker",
+                () -> {
+                    chores.poll();
+                    pace.look();
+                });
         ScrubReports reports = new ScrubReports(client, placements);
         Consumer<LogStore> watch =
                 store -> {
@@ -287,10 +293,6 @@ public final class StorageServer implements AutoCloseable {
                 case Answer other -> throw new IllegalStateException("to a status query: " + other);
             }
         }
-    }
-
-    private static Duration restingHeartbeat(Duration allowed) {
-        return allowed.compareTo(HEARTBEAT) > 0 ? allowed : HEARTBEAT;
     }
 
     private static Runnable connect(

@@ -46,7 +46,7 @@ public final class MirrorHost {
     private final Map<ReplyPath, Long> numbers = new HashMap<>();
     private final List<DeviceStore> plugged = new ArrayList<>();
     private long nextPath = 1;
-    private boolean asked;
+    private long requests;
 
     MirrorHost(Shard shard, Local local, Devices devices, LoopLender lender) {
         this.lender = lender;
@@ -86,16 +86,16 @@ public final class MirrorHost {
         }
     }
 
-    /** Whether a coordinator has asked anything since the last call. */
-    boolean takeAsked() {
-        boolean was = asked;
-        asked = false;
-        return was;
+    /** How many have come, but for the questions that an idle coordinator asks, too. */
+    long requests() {
+        return requests;
     }
 
     void received(ReplyPath path, ToMirror message) {
         lender.saw(message.request());
-        asked = true;
+        if (!(message.request() instanceof MirrorRequest.Ask)) {
+            requests++;
+        }
         Hosted hosted = mirrors.get(message.mirror());
         if (message.request() instanceof MirrorRequest.Fence fence) {
             if (hosted == null || !hosted.device().device().equals(fence.device())) {

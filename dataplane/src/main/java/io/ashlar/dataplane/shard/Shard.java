@@ -240,8 +240,8 @@ public final class Shard implements AutoCloseable {
                     double lag = lags.getOrDefault(server, 0L) / 1e9;
                     peers.put(server, new PeerReading(up ? 1 : 0, 1, lag));
                 });
-        boolean busy = mirrors.takeAsked() || !ticker.idle() || !unsettled().isEmpty();
-        return new ShardReading(readings, peers, busy);
+        boolean busy = ticker.working() || !unsettled().isEmpty();
+        return new ShardReading(readings, peers, busy, mirrors.requests());
     }
 
     /** How late this loop is; from any thread. */

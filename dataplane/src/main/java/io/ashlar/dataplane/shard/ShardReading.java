@@ -9,8 +9,11 @@ import java.util.Map;
  *
  * @param volumes that are coordinated there, by name
  * @param peers to which it has, or needs, links
- * @param busy whether its mirrors were asked since the last reading, or a coordinator has anything
- *     to do
+ * @param busy whether a coordinator has work, or a volume is unsettled
+ * @param requests that its mirrors have had so far, of coordinators with work
  */
 public record ShardReading(
-        Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {}
+        Map<String, VolumeReading> volumes,
+        Map<ServerId, PeerReading> peers,
+        boolean busy,
+        long requests) {}

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.metrics.Latency;
+import io.ashlar.common.time.Grid;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -13,12 +14,14 @@ import java.util.function.BooleanSupplier;
 final class Ticker {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int WORKING_TICKS = 8;
 
     private final EventLoop loop;
     private final BooleanSupplier work;
     private final Latency delay = new Latency();
     private Optional<Future<?>> next = Optional.empty();
     private boolean idle;
+    private long busyTicks;
     private volatile long due = System.nanoTime();
 
     /** {@code work} is done at each tick, and says whether there was any. */
@@ -39,9 +42,9 @@ final class Ticker {
         }
     }
 
-    /** Whether the last tick found no work, and none has come since. */
-    boolean idle() {
-        return idle;
+    /** Whether every tick has found work for a while: more than one question and its answer. */
+    boolean working() {
+        return busyTicks >= WORKING_TICKS;
     }
 
     void stop() {
@@ -61,7 +64,8 @@ final class Ticker {
         try {
             idle = !work.getAsBoolean();
         } finally {
-            after(idle ? IDLE_NANOS : BUSY_NANOS);
+            busyTicks = idle ? 0 : busyTicks + 1;
+            after(idle ? Grid.pauseNanos(IDLE_NANOS) : BUSY_NANOS);
         }
     }
 

@@ -6,8 +6,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Holder;
-import java.time.Duration;
 
 /**
  * Cuts clients off from the metadata group: while it is silent no call ends, and when it speaks
@@ -48,11 +46,6 @@ final class MetadataSilence {
             public Answer ask(Query query) {
                 await();
                 return client.ask(query);
-            }
-
-            @Override
-            public Duration rest(Holder process, Runnable wake) {
-                return client.rest(process, wake);
             }
 
             @Override

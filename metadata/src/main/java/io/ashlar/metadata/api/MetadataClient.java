@@ -28,6 +28,7 @@ public interface MetadataClient extends AutoCloseable {
 
     /**
      * How long a server that has nothing to do may wait with its next heartbeat; does not block.
+     * The client repeats the last one meanwhile: a server that has something else to say sends it.
      *
      * @param wake called when the group has news meanwhile, or is no longer heard; must not block
      * @return zero unless the group is calm, and can wake the server
@@ -35,6 +36,9 @@ public interface MetadataClient extends AutoCloseable {
     default Duration rest(Holder process, Runnable wake) {
         return Duration.ZERO;
     }
+
+    /** The server stops: its last heartbeat is not repeated any more. */
+    default void endRest() {}
 
     @Override
     void close();

@@ -7,6 +7,9 @@ import java.time.Duration;
  * monotonic clock.
  */
 final class Calm {
+    /** Who has seen anything happen does not rest for so long. */
+    static final Duration BEFORE_REST = Duration.ofSeconds(10);
+
     private final long afterNanos;
     private volatile long disturbedAt;
 

@@ -1,7 +1,12 @@
 package io.ashlar.metadata.raft;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -9,6 +14,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.util.MemoizedSupplier;
 
 /**
  * Ratis' gRPC with {@link CarefulSender}s and {@link SyncedAnswers}. Ratis makes one by the name of
@@ -26,11 +33,15 @@ public final class CarefulRpc implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
+        Optional<GrpcTlsConfig> files =
+                Optional.ofNullable(parameters).map(GrpcConfigKeys.TLS::conf);
+        Supplier<Optional<SslContext>> tls =
+                MemoizedSupplier.valueOf(() -> files.map(GrpcUtil::buildSslContextForClient));
         return new GrpcFactory(parameters) {
             @Override
             public LogAppender newLogAppender(
                     RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                return new CarefulSender(server, leader, follower);
+                return new CarefulSender(server, leader, follower, Calm.BEFORE_REST, tls);
             }
 
             @Override

@@ -3,12 +3,20 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,27 +26,80 @@ import org.slf4j.LoggerFactory;
  * is not asked, and the peer would count with nothing on its disk. So this one stays in its place:
  * it is found to make no progress, the change of the group fails, and the new peer asks again.
  *
- * <p>A follower at rest is sent fewer heartbeats. Election timeouts and the leader's lease do not
- * change with that.
+ * <p>A follower at rest gets its heartbeats from a {@link Pulse}: to Raft, duplicates of one
+ * message. Election timeouts and the leader's lease do not change with that.
  */
 class CarefulSender extends GrpcLogAppender {
 
     private static final Logger LOG = LoggerFactory.getLogger(CarefulSender.class);
 
-    private final FollowerPace pace = new FollowerPace(System.nanoTime());
+    /** Between Ratis' own heartbeats beside a pulse: they bring what the pulse does not say. */
+    private static final long OWN_HEARTBEAT_MILLIS = 10_000;
 
-    CarefulSender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+    private final FollowerPace pace;
+    private final Supplier<Optional<SslContext>> tls;
+    private volatile Optional<Pulse> pulse = Optional.empty();
+
+    CarefulSender(
+            RaftServer.Division server,
+            LeaderState leader,
+            FollowerInfo follower,
+            Duration calmFor,
+            Supplier<Optional<SslContext>> tls) {
         super(server, leader, follower);
+        this.pace = new FollowerPace(calmFor, System.nanoTime());
+        this.tls = tls;
+    }
+
+    /** Ratis asks once before each wait, on the sender's thread. */
+    @Override
+    public long getWaitTimeMs() {
+        if (!rests()) {
+            endPulse();
+        } else if (pulse.isEmpty()) {
+            pulse = newPulse();
+        }
+        return super.getWaitTimeMs();
     }
 
     @Override
     public long getHeartbeatWaitTimeMs() {
+        return rests() && pulse.filter(Pulse::beats).isPresent()
+                ? OWN_HEARTBEAT_MILLIS - getFollower().getLastHeartbeatSendTime().elapsedTimeMs()
+                : super.getHeartbeatWaitTimeMs();
+    }
+
+    private boolean rests() {
         FollowerInfo follower = getFollower();
         long silent = follower.getLastRpcResponseTime().elapsedTimeMs();
         long roundTrip = follower.getLastRespondedAppendEntriesSendTime().elapsedTimeMs() - silent;
-        return pace.rests(follower.getNextIndex(), silent, roundTrip, System.nanoTime())
-                ? FollowerPace.RESTING_MILLIS - follower.getLastHeartbeatSendTime().elapsedTimeMs()
-                : super.getHeartbeatWaitTimeMs();
+        return pace.rests(follower.getNextIndex(), silent, roundTrip, System.nanoTime());
+    }
+
+    private Optional<Pulse> newPulse() {
+        FollowerInfo follower = getFollower();
+        if (hasAppendEntries() || hasPendingDataRequests()) {
+            return Optional.empty();
+        }
+        AppendEntriesRequestProto heartbeat =
+                getLeaderState()
+                        .newAppendEntriesRequestProto(
+                                follower, List.of(), getPrevious(follower.getNextIndex()), 0);
+        return Optional.of(
+                new Pulse(
+                        follower.getPeer().getAddress(),
+                        tls.get(),
+                        new Pulse.Beat(
+                                ByteStreams.APPEND,
+                                heartbeat.toByteString(),
+                                StreamedHeartbeats.TAKEN),
+                        FollowerPace.RESTING,
+                        new Resting()));
+    }
+
+    private void endPulse() {
+        pulse.ifPresent(Pulse::close);
+        pulse = Optional.empty();
     }
 
     @Override
@@ -61,6 +122,8 @@ class CarefulSender extends GrpcLogAppender {
                     "{} cannot be brought up to date now, and is no member yet: {}",
                     getFollower().getPeer().getAddress(),
                     Reason.of(e));
+        } finally {
+            endPulse();
         }
     }
 
@@ -73,5 +136,28 @@ class CarefulSender extends GrpcLogAppender {
                                         RaftPeerRole.FOLLOWER,
                                         RaftPeerRole.LISTENER))
                 .isPresent();
+    }
+
+    /** Tells Ratis of a pulse's heartbeats what it would note of its own. */
+    private final class Resting implements Pulse.Owner {
+        @Override
+        public boolean goesOn() {
+            return isRunning() && !hasAppendEntries() && pace.isCalm(System.nanoTime());
+        }
+
+        @Override
+        public void answered(Timestamp sent) {
+            getFollower().updateLastRespondedAppendEntriesSendTime(sent);
+            getFollower().updateLastRpcResponseTime();
+        }
+
+        /** Ratis loses a signal that comes just before the sender's wait, and that wait is long. */
+        @Override
+        public void ended(boolean overdue) {
+            triggerHeartbeat();
+            CompletableFuture.delayedExecutor(
+                            FollowerPace.RESTING.slack().toNanos(), TimeUnit.NANOSECONDS)
+                    .execute(CarefulSender.this::notifyLogAppender);
+        }
     }
 }

@@ -8,19 +8,21 @@ import java.time.Duration;
  * thread looks; time is passed in, as nanoseconds of any monotonic clock.
  */
 final class FollowerPace {
-    /** Below the leader's lease, which is nine tenths of the shortest election timeout. */
-    static final long RESTING_MILLIS = 400;
+    /**
+     * Within the leader's lease, which is nine tenths of the shortest election timeout. A longer
+     * delay tells of a busy machine or network.
+     */
+    static final Pulse.Rhythm RESTING =
+            new Pulse.Rhythm(Duration.ofMillis(400), Duration.ofMillis(50));
 
-    static final Duration CALM_AFTER = Duration.ofSeconds(10);
-
-    /** A longer delay tells of a busy machine or network. */
-    private static final long SLACK_MILLIS = 50;
+    private static final long SLACK_MILLIS = RESTING.slack().toMillis();
+    private static final long SILENT_MILLIS = RESTING.every().toMillis() + SLACK_MILLIS;
 
     private final Calm calm;
     private long nextIndex;
 
-    FollowerPace(long now) {
-        this.calm = new Calm(CALM_AFTER, now);
+    FollowerPace(Duration calmFor, long now) {
+        this.calm = new Calm(calmFor, now);
     }
 
     /**
@@ -31,12 +33,15 @@ final class FollowerPace {
      * @param roundTripMillis of that answer
      */
     boolean rests(long next, long silentMillis, long roundTripMillis, long now) {
-        if (next != nextIndex
-                || silentMillis > RESTING_MILLIS + SLACK_MILLIS
-                || roundTripMillis > SLACK_MILLIS) {
+        if (next != nextIndex || silentMillis > SILENT_MILLIS || roundTripMillis > SLACK_MILLIS) {
             calm.disturb(now);
         }
         nextIndex = next;
+        return calm.holds(now);
+    }
+
+    /** Whether nothing has ended the rest so far; from any thread. */
+    boolean isCalm(long now) {
         return calm.holds(now);
     }
 

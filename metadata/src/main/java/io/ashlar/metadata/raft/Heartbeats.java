@@ -14,17 +14,20 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.MemoizedSupplier;
+import org.apache.ratis.util.Timestamp;
 
 /**
  * The short way of a server's heartbeats: a {@link ReadStream} to the peer that answered the last
  * one. A call through Ratis' client costs both ends twice as much; it finds the leader, and takes
- * every heartbeat that is not answered here. Thread-safe.
+ * every heartbeat that is not answered here. While heartbeat and answer stay the same, a {@link
+ * Pulse} repeats them, and the server rests. Thread-safe.
  */
 final class Heartbeats implements AutoCloseable {
     /** A leader that is frozen costs this more, out of the term that its successor grants. */
@@ -36,24 +39,33 @@ final class Heartbeats implements AutoCloseable {
      */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Of a server whose pulse beats. After twice as long the pulse ends: the server hangs. */
+    static final Duration REST = Duration.ofSeconds(30);
+
     private final Optional<Supplier<SslContext>> tls;
     private final Duration patience;
     private final Calm calm;
+    private final BooleanSupplier cutOff;
     private final AtomicReference<Optional<Runnable>> resting =
             new AtomicReference<>(Optional.empty());
-    private long answeredAt = System.nanoTime();
     private Optional<ReadStream> unused = Optional.empty();
+    private Optional<Pulse.Beat> last = Optional.empty();
+    private Optional<Pulse> pulse = Optional.empty();
     private long nextStream = System.nanoTime();
-    private boolean rested;
+    private volatile long sentAt = System.nanoTime();
     private boolean closed;
 
     /**
      * Begins without a stream.
      *
      * @param awake how long a server does not rest after news, or after a heartbeat that was late
+     * @param cutOff whether the server's other calls fail. It is of no use then, and a stream that
+     *     still stands must not keep it alive
      */
-    Heartbeats(Optional<TlsFiles> files, Duration patience, Duration awake) {
+    Heartbeats(
+            Optional<TlsFiles> files, Duration patience, Duration awake, BooleanSupplier cutOff) {
         this.calm = new Calm(awake, System.nanoTime());
+        this.cutOff = cutOff;
         this.tls =
                 files.map(those ->
                         MemoizedSupplier.valueOf(
@@ -64,18 +76,45 @@ final class Heartbeats implements AutoCloseable {
     /** The leader's answer; empty if the heartbeat has to go the usual way. */
     Optional<Answer> send(Query.Heartbeat heartbeat) {
         resting.set(Optional.empty());
-        return take().flatMap(stream -> send(stream, heartbeat));
+        sentAt = System.nanoTime();
+        return cutOff.getAsBoolean()
+                ? Optional.empty()
+                : take().flatMap(stream -> send(stream, heartbeat));
     }
 
     /** See {@link MetadataClient#rest}. */
     synchronized Duration rest(Holder process, Runnable wake) {
         resting.set(Optional.of(wake)); // first: news from now on finds it
-        if (unused.isPresent() && calm.holds(System.nanoTime())) {
-            rested = true;
-            return unused.get().rest(process);
+        Duration allowed = unused.map(stream -> stream.rest(process)).orElse(Duration.ZERO);
+        if (allowed.isZero() || !calm.holds(System.nanoTime())) {
+            endPulse();
+        } else if (pulse.isEmpty()) {
+            pulse = last.map(beat -> newPulse(unused.orElseThrow(), beat, allowed));
+        } else if (pulse.get().beats()) {
+            return REST;
         }
         resting.set(Optional.empty());
         return Duration.ZERO;
+    }
+
+    private Pulse newPulse(ReadStream beside, Pulse.Beat beat, Duration every) {
+        return new Pulse(
+                beside.peer(),
+                tls.map(Supplier::get),
+                beat,
+                new Pulse.Rhythm(every, patience),
+                new Resting());
+    }
+
+    /** No rest begins for a while either. */
+    synchronized void endRest() {
+        calm.disturb(System.nanoTime());
+        endPulse();
+    }
+
+    private synchronized void endPulse() {
+        pulse.ifPresent(Pulse::close);
+        pulse = Optional.empty();
     }
 
     private void woken() {
@@ -84,15 +123,20 @@ final class Heartbeats implements AutoCloseable {
     }
 
     private Optional<Answer> send(ReadStream stream, Query.Heartbeat heartbeat) {
+        ByteString question =
+                UnsafeByteOperations.unsafeWrap(QueryCodec.toBytes(new Ask.Of(heartbeat)));
+        Optional<ByteString> reply = Optional.empty();
         Optional<Answer> heard = Optional.empty();
         try {
-            ByteString question =
-                    UnsafeByteOperations.unsafeWrap(QueryCodec.toBytes(new Ask.Of(heartbeat)));
-            heard = stream.ask(question, patience).flatMap(Heartbeats::answer);
+            reply = stream.ask(question, patience);
+            heard = reply.flatMap(Heartbeats::answer);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
-            if (heard.isEmpty() || !keep(stream, processOf(heartbeat))) {
+            if (heard.isEmpty()
+                    || !keep(
+                            stream,
+                            new Pulse.Beat(ByteStreams.READ, question, reply.orElseThrow()))) {
                 giveUp(stream);
             }
         }
@@ -112,23 +156,21 @@ final class Heartbeats implements AutoCloseable {
         return taken;
     }
 
-    private synchronized boolean keep(ReadStream stream, Holder process) {
-        long now = System.nanoTime();
-        Duration pause = stream.rest(process).dividedBy(rested ? 1 : 2); // a rest skips one
-        if (now - answeredAt > pause.plus(patience).toNanos()) {
-            calm.disturb(now); // a machine that is this late needs all of the session's term
-        }
-        answeredAt = now;
-        rested = false;
+    private synchronized boolean keep(ReadStream stream, Pulse.Beat beat) {
         if (closed || unused.isPresent()) {
             return false;
         }
+        if (!last.equals(Optional.of(beat)) || pulse.filter(Pulse::hasEnded).isPresent()) {
+            endRest();
+        }
+        last = Optional.of(beat);
         unused = Optional.of(stream);
         return true;
     }
 
     private synchronized void giveUp(ReadStream stream) {
         stream.close();
+        endPulse();
         nextStream =
                 System.nanoTime()
                         + ThreadLocalRandom.current().nextLong(PAUSE_NANOS, 2 * PAUSE_NANOS);
@@ -157,6 +199,26 @@ final class Heartbeats implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        endPulse();
         take().ifPresent(ReadStream::close);
+    }
+
+    private final class Resting implements Pulse.Owner {
+        @Override
+        public boolean goesOn() {
+            return !cutOff.getAsBoolean() && System.nanoTime() - sentAt < 2 * REST.toNanos();
+        }
+
+        @Override
+        public void answered(Timestamp sent) {}
+
+        /** A frozen leader is not waited for a second time, on the stream. */
+        @Override
+        public void ended(boolean overdue) {
+            if (overdue) {
+                take().ifPresent(Heartbeats.this::giveUp);
+            }
+            woken();
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.time.Grid;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
@@ -146,11 +147,18 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         try {
             while (!ticker.isShutdown()) {
                 tick();
-                pace.await(findPeers());
+                if (pace.await(Grid.pauseNanos(findPeers()))) {
+                    heardNobody();
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Servers are not to blame for a pause of this peer. */
+    private synchronized void heardNobody() {
+        sessions.restart();
     }
 
     private long pauseNanos() {

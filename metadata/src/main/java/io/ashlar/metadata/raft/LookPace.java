@@ -10,8 +10,6 @@ import java.util.concurrent.TimeUnit;
  * time is passed in, as nanoseconds of any monotonic clock.
  */
 final class LookPace {
-    static final Duration CALM_AFTER = Duration.ofSeconds(10);
-
     /** In a session term. */
     private static final int LOOKS = 20;
 
@@ -31,7 +29,7 @@ final class LookPace {
 
     LookPace(Duration term, long now) {
         this.termNanos = term.toNanos();
-        this.calm = new Calm(CALM_AFTER, now);
+        this.calm = new Calm(Calm.BEFORE_REST, now);
     }
 
     /** A look begins; returns whether it is to plan, too. */
@@ -61,9 +59,13 @@ final class LookPace {
                 : Math.min(LONGEST_NANOS, termNanos / LOOKS);
     }
 
-    /** Waits so long, or until a look is urged. */
-    void await(long nanos) throws InterruptedException {
+    /**
+     * Waits so long, or until a look is urged; returns whether the process stood still meanwhile.
+     */
+    boolean await(long nanos) throws InterruptedException {
+        long due = System.nanoTime() + nanos;
         boolean _ = urged.tryAcquire(nanos, TimeUnit.NANOSECONDS);
         urged.drainPermits();
+        return System.nanoTime() - due > termNanos / 2;
     }
 }

@@ -77,6 +77,7 @@ public final class MetadataPeer implements AutoCloseable {
             RaftServer server = build(config, directory, machine, duties.streams());
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
+            PauseMonitor.stop(server);
             Runnable begin = () -> duties.start(server, machine.tables());
             if (!directory.wasEmpty()) {
                 begin.run();
@@ -115,12 +116,12 @@ public final class MetadataPeer implements AutoCloseable {
             CatalogStateMachine machine,
             ServerStreams streams)
             throws IOException {
-        StreamedReads reads = new StreamedReads(streams);
+        OwnService service = new OwnService(streams);
         RaftServer.Builder builder =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))
                         .setProperties(Settings.peer(config))
-                        .setParameters(reads.offeredWith(Settings.parameters(config.tls())))
+                        .setParameters(service.offeredWith(Settings.parameters(config.tls())))
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {
@@ -130,7 +131,7 @@ public final class MetadataPeer implements AutoCloseable {
                             directory.owner().peers().stream().map(PeerAddress::address).toList()));
         }
         RaftServer server = builder.build();
-        reads.answerFrom(server);
+        service.answerFrom(server);
         return server;
     }
 

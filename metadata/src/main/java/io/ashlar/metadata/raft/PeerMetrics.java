@@ -3,6 +3,7 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Instances;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.time.Grid;
 import io.ashlar.metadata.store.LiveTables;
 import java.io.File;
 import java.io.IOException;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class PeerMetrics implements Export {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
-    private static final long EVERY_MILLIS = 2000;
+    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Files change without the log, too: RocksDB compacts. */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -60,7 +61,7 @@ final class PeerMetrics implements Export {
         try {
             do {
                 look();
-            } while (!closed.await(EVERY_MILLIS, TimeUnit.MILLISECONDS));
+            } while (!closed.await(Grid.pauseNanos(EVERY_NANOS), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

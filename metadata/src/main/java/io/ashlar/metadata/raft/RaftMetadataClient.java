@@ -70,7 +70,8 @@ public final class RaftMetadataClient implements MetadataClient {
         this.limit = new CallLimit(limit);
         ClientId id = ClientId.randomId();
         this.anyPeer = new AnyPeer(id, Settings.client(), tls);
-        this.heartbeats = new Heartbeats(tls, Heartbeats.PATIENCE, ServerStreams.AWAKE);
+        this.heartbeats =
+                new Heartbeats(tls, Heartbeats.PATIENCE, Calm.BEFORE_REST, this.limit::isSilent);
         this.client =
                 RaftClient.newBuilder()
                         .setClientId(id)
@@ -128,16 +129,17 @@ public final class RaftMetadataClient implements MetadataClient {
         if (!(query instanceof Query.Heartbeat heartbeat)) {
             return call(query);
         }
-        // A server whose calls fail is of no use: a stream that still stands must not keep it
-        // alive.
-        Optional<Answer> streamed =
-                limit.isSilent() ? Optional.empty() : heartbeats.send(heartbeat);
-        return streamed.orElseGet(() -> findLeaderWith(heartbeat));
+        return heartbeats.send(heartbeat).orElseGet(() -> findLeaderWith(heartbeat));
     }
 
     @Override
     public Duration rest(Holder process, Runnable wake) {
         return heartbeats.rest(process, wake);
+    }
+
+    @Override
+    public void endRest() {
+        heartbeats.endRest();
     }
 
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {

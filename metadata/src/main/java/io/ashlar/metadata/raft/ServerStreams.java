@@ -14,9 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe; time is passed in, as nanoseconds of any monotonic clock.
  */
 final class ServerStreams {
-    /** A server that was woken does not rest for so long, nor one whose stream is new. */
-    static final Duration AWAKE = Duration.ofSeconds(10);
-
     /**
      * With a frozen leader, a heartbeat needs 1.1 s more to find the next: within a term of 2 s.
      */
@@ -43,7 +40,7 @@ final class ServerStreams {
     ServerStreams(Duration term, Runnable ended, long now) {
         this.rest = Collections.min(List.of(term.multipliedBy(2).dividedBy(5), LONGEST_REST));
         this.ended = ended;
-        this.sinceWaking = new Calm(AWAKE.dividedBy(2), now);
+        this.sinceWaking = new Calm(Calm.BEFORE_REST.dividedBy(2), now);
     }
 
     /**

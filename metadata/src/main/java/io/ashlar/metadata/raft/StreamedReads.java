@@ -4,8 +4,7 @@ import io.ashlar.metadata.model.Holder;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -16,7 +15,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
@@ -27,26 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
     private final ClientId self = ClientId.randomId();
     private final ServerStreams streams;
-    private volatile Optional<RaftServer> server = Optional.empty();
+    private final Supplier<RaftServer> server;
 
-    StreamedReads(ServerStreams streams) {
+    StreamedReads(ServerStreams streams, Supplier<RaftServer> server) {
         this.streams = streams;
-    }
-
-    /** The same parameters, for a server that offers this beside the services of Ratis. */
-    Parameters offeredWith(Parameters parameters) {
-        ServerServiceDefinition service =
-                ServerServiceDefinition.builder(ReadStream.SERVICE)
-                        .addMethod(ReadStream.METHOD, this)
-                        .build();
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (builder, _) -> builder.addService(service));
-        return parameters;
-    }
-
-    /** Before that server starts. */
-    void answerFrom(RaftServer built) {
-        server = Optional.of(built);
+        this.server = server;
     }
 
     @Override
@@ -122,7 +105,7 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
     }
 
     private CompletableFuture<RaftClientReply> read(ByteString question) {
-        RaftServer peer = server.orElseThrow();
+        RaftServer peer = server.get();
         try {
             // The server would hand it to the division on yet another thread.
             RaftClientAsynchronousProtocol reader =

@@ -8,9 +8,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class FollowerPaceTest {
-    private static final long CALM = FollowerPace.CALM_AFTER.toNanos();
+    private static final long CALM = Calm.BEFORE_REST.toNanos();
 
-    private final FollowerPace pace = new FollowerPace(0);
+    private final FollowerPace pace = new FollowerPace(Calm.BEFORE_REST, 0);
 
     @ParameterizedTest
     @CsvSource({"8, 400, 1", "7, 451, 1", "7, 0, 51"})

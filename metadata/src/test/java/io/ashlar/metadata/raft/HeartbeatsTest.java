@@ -13,6 +13,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.ServerState;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,7 +24,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,7 +43,7 @@ final class HeartbeatsTest {
     @TempDir private Path directory;
 
     private static Heartbeats to(Object address, Optional<TlsFiles> tls, Duration patience) {
-        Heartbeats heartbeats = new Heartbeats(tls, patience, ServerStreams.AWAKE);
+        Heartbeats heartbeats = new Heartbeats(tls, patience, Calm.BEFORE_REST, () -> false);
         heartbeats.answeredBy(address.toString(), BEAT);
         return heartbeats;
     }
@@ -76,7 +80,8 @@ final class HeartbeatsTest {
     @Test
     void aRestingServerIsWokenByAChangeAndByTheEndOfItsLeader() throws Exception {
         Semaphore woken = new Semaphore(0);
-        try (Heartbeats heartbeats = new Heartbeats(Optional.empty(), LONG, Duration.ZERO)) {
+        try (Heartbeats heartbeats =
+                new Heartbeats(Optional.empty(), LONG, Duration.ZERO, () -> false)) {
             try (MetadataPeer peer = alone(Optional.empty());
                     RaftMetadataClient client =
                             new RaftMetadataClient(List.of(peer.address()), LONG)) {
@@ -86,7 +91,7 @@ final class HeartbeatsTest {
                         () -> client.ask(new Query.ShowStatus(true)) instanceof Answer.Status);
                 assertFalse(registered(heartbeats));
                 assertEquals(Duration.ZERO, heartbeats.rest(new Holder(server(2), 1), () -> {}));
-                assertEquals(Duration.ofMillis(800), heartbeats.rest(PROCESS, woken::release));
+                awaitRest(heartbeats, woken);
 
                 AtomicLong nonce = new AtomicLong();
                 TestGroup.await(() ->
@@ -95,17 +100,61 @@ final class HeartbeatsTest {
                                 && woken.tryAcquire());
 
                 assertFalse(registered(heartbeats), "a wake-up is no answer");
-                assertTrue(heartbeats.rest(PROCESS, woken::release).isPositive());
+                awaitRest(heartbeats, woken);
             }
             assertTrue(woken.tryAcquire(LONG.toSeconds(), TimeUnit.SECONDS));
         }
+    }
+
+    /** As a server does: it sends heartbeats until it may rest. */
+    private static void awaitRest(Heartbeats heartbeats, Semaphore woken) {
+        TestGroup.await(() -> {
+            woken.drainPermits();
+            return heartbeats.send(BEAT).isPresent()
+                    && heartbeats.rest(PROCESS, woken::release).equals(Heartbeats.REST);
+        });
+    }
+
+    @Test
+    void aPulseKeepsTheSessionOfARestingServerUntilItStopsOrItsOtherCallsFail() throws Exception {
+        Semaphore woken = new Semaphore(0);
+        AtomicInteger pulses = new AtomicInteger();
+        AtomicBoolean cutOff = new AtomicBoolean();
+        BooleanSupplier counting = () -> pulses.incrementAndGet() > 0 && cutOff.get();
+        try (MetadataPeer peer = alone(Optional.empty());
+                RaftMetadataClient client = new RaftMetadataClient(List.of(peer.address()), LONG);
+                Heartbeats heartbeats =
+                        new Heartbeats(Optional.empty(), LONG, Duration.ZERO, counting)) {
+            TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
+            heartbeats.answeredBy(peer.address().toString(), BEAT);
+            TestGroup.await(() -> { // for two terms; news of the registration may wake it before
+                awaitRest(heartbeats, woken);
+                pulses.set(0);
+                TestGroup.await(() -> pulses.get() > 5 || woken.availablePermits() > 0);
+                return pulses.get() > 5;
+            });
+            assertEquals(ServerState.ALIVE, state(client));
+
+            heartbeats.endRest();
+            TestGroup.await(() -> state(client) == ServerState.EXPIRED);
+
+            awaitRest(heartbeats, woken);
+            cutOff.set(true);
+            woken.acquire();
+            assertEquals(Optional.empty(), heartbeats.send(BEAT));
+            TestGroup.await(() -> state(client) == ServerState.EXPIRED);
+        }
+    }
+
+    private static ServerState state(RaftMetadataClient client) {
+        return ((Answer.Servers) client.ask(new Query.ListServers())).servers().getFirst().state();
     }
 
     @Test
     void aServerWithANewStreamDoesNotRest() {
         try (MetadataPeer peer = alone(Optional.empty());
                 Heartbeats heartbeats =
-                        new Heartbeats(Optional.empty(), LONG, Duration.ofHours(1))) {
+                        new Heartbeats(Optional.empty(), LONG, Duration.ofHours(1), () -> false)) {
             heartbeats.answeredBy(peer.address().toString(), BEAT);
             assertTrue(heartbeats.send(BEAT).isPresent());
             assertEquals(Duration.ZERO, heartbeats.rest(PROCESS, () -> {}));

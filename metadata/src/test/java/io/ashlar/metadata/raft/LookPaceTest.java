@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class LookPaceTest {
-    private static final long CALM = LookPace.CALM_AFTER.toNanos();
+    private static final long CALM = Calm.BEFORE_REST.toNanos();
     private static final long TERM = Duration.ofSeconds(2).toNanos();
 
     private final LookPace pace = new LookPace(Duration.ofNanos(TERM), 0);

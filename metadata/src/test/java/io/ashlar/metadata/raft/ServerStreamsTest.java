@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ServerStreamsTest {
-    private static final long AWAKE = ServerStreams.AWAKE.toNanos();
+    private static final long AWAKE = Calm.BEFORE_REST.toNanos();
 
     private final ServerRow row = catalog(1).tables().servers().rows().getFirst();
     private final Holder process = new Holder(row.id(), row.nonce());

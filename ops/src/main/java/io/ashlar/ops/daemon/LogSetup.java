@@ -22,8 +22,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0} %msg%n";
 
     /**
-     * These tell of every call to another peer that fails, with its stack trace, and of every pause
-     * above 0.5 s. The peers say themselves who leads, who does not answer, and why.
+     * These tell of every call to another peer that fails, with its stack trace. The peers say themselves who leads, who does not answer, and why.
      */
     private static final List<String> RATIS_CALLS =
             List.of(
@@ -31,8 +30,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                     "org.apache.ratis.grpc",
                     "org.apache.ratis.server.leader",
                     "org.apache.ratis.server.RaftServer$Division",
-                    "org.apache.ratis.server.impl.LeaderElection",
-                    "org.apache.ratis.util.JvmPauseMonitor");
+                    "org.apache.ratis.server.impl.LeaderElection");
 
     /** For Logback, which finds it as a service. */
     public LogSetup() {}

@@ -1,0 +1,50 @@
+package io.ashlar.metadata.raft;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.jspecify.annotations.Nullable;
+
+/** Offers {@link ByteStreams} on the port of Ratis, with its TLS. */
+final class OwnService implements ServerCallExecutorSupplier {
+    private final ServerStreams streams;
+    private volatile Optional<RaftServer> server = Optional.empty();
+
+    OwnService(ServerStreams streams) {
+        this.streams = streams;
+    }
+
+    /** The same parameters, for a server that offers this beside the services of Ratis. */
+    Parameters offeredWith(Parameters parameters) {
+        ServerServiceDefinition service =
+                ServerServiceDefinition.builder(ByteStreams.SERVICE)
+                        .addMethod(ByteStreams.READ, new StreamedReads(streams, this::server))
+                        .addMethod(ByteStreams.APPEND, new StreamedHeartbeats(this::server))
+                        .build();
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters, (builder, _) -> builder.addService(service).callExecutor(this));
+        return parameters;
+    }
+
+    /** Before that server starts. */
+    void answerFrom(RaftServer built) {
+        server = Optional.of(built);
+    }
+
+    private RaftServer server() {
+        return server.orElseThrow();
+    }
+
+    /** A leader's heartbeat stays on the network's thread; all else goes to gRPC's pool. */
+    @Override
+    public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        return method.equals(ByteStreams.APPEND.getFullMethodName()) ? Runnable::run : null;
+    }
+}
