@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.ServerState;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestingServerTest {
     private static final String NAME = "server-4";
 
-    /** Allows one rest, far longer than a session. */
-    private record Lenient(MetadataClient group, CompletableFuture<Runnable> wake)
+    /** Allows rests that are far longer than a session, while it is lenient. */
+    private record Lenient(
+            MetadataClient group, AtomicBoolean lenient, CompletableFuture<Runnable> wake)
             implements MetadataClient {
         @Override
         public Answer submit(Command command) {
@@ -36,7 +38,8 @@ final class RestingServerTest {
 
         @Override
         public Duration rest(Holder process, Runnable waking) {
-            return wake.complete(waking) ? Duration.ofHours(1) : Duration.ZERO;
+            wake.complete(waking);
+            return lenient.get() ? Duration.ofHours(1) : Duration.ZERO;
         }
 
         @Override
@@ -48,10 +51,12 @@ final class RestingServerTest {
     @Test
     void itIsSilentUntilItIsWoken(@TempDir Path directory) throws Exception {
         CompletableFuture<Runnable> wake = new CompletableFuture<>();
+        AtomicBoolean lenient = new AtomicBoolean(true);
         try (TestCluster cluster = new TestCluster(directory)) {
-            cluster.start(NAME, group -> new Lenient(group, wake));
+            cluster.start(NAME, group -> new Lenient(group, lenient, wake));
             Await.until("its session has ended", 30, () -> state(cluster) == ServerState.EXPIRED);
 
+            lenient.set(false);
             wake.get().run();
 
             Await.until("it is back", 30, () -> state(cluster) == ServerState.ALIVE);

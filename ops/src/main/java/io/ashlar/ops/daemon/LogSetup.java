@@ -22,7 +22,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0} %msg%n";
 
     /**
-     * These tell of every call to another peer that fails, with its stack trace. The peers say themselves who leads, who does not answer, and why.
+     * These tell of every call to another peer that fails, with its stack trace. The peers say
+     * themselves who leads, who does not answer, and why.
      */
     private static final List<String> RATIS_CALLS =
             List.of(
