@@ -29,8 +29,7 @@ class InterruptedSnapshotTest {
 
     private static final int TERM = 1000;
 
-    private final List<HostPort> addresses =
-            TestGroup.freePorts(2).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
+    private final List<HostPort> addresses = TestGroup.freeAddresses(2);
     private final CheckpointStorage storage = new CheckpointStorage(Disk.REAL);
 
     private final class Receiver extends BaseStateMachine {

@@ -81,10 +81,7 @@ class NewPeerTest {
 
     @Test
     void isNotTakenInByALeaderThatFailsToSendToIt(@TempDir Path directory) throws IOException {
-        List<HostPort> addresses =
-                TestGroup.freePorts(2).stream()
-                        .map(port -> new HostPort("127.0.0.1", port))
-                        .toList();
+        List<HostPort> addresses = TestGroup.freeAddresses(2);
         HostPort leader = addresses.getFirst();
         RaftProperties settings = Settings.peer(PeerConfig.of("m1", "m1@" + leader, directory));
         RaftConfigKeys.Rpc.setType(settings, new Exhausted());

@@ -31,8 +31,7 @@ class ResentEntriesTest {
 
     private static final int TERM = 1000;
 
-    private final List<HostPort> addresses =
-            TestGroup.freePorts(2).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
+    private final List<HostPort> addresses = TestGroup.freeAddresses(2);
 
     /** Whatever comes with an entry is written when this completes. */
     private final CompletableFuture<Boolean> written = new CompletableFuture<>();

@@ -80,10 +80,7 @@ final class RestingGroupTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        List<HostPort> addresses =
-                TestGroup.freePorts(3).stream()
-                        .map(port -> new HostPort("127.0.0.1", port))
-                        .toList();
+        List<HostPort> addresses = TestGroup.freeAddresses(3);
         for (HostPort address : addresses) {
             RaftProperties settings =
                     Settings.peer(

@@ -72,10 +72,7 @@ class SlowDiskTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        List<HostPort> addresses =
-                TestGroup.freePorts(3).stream()
-                        .map(port -> new HostPort("127.0.0.1", port))
-                        .toList();
+        List<HostPort> addresses = TestGroup.freeAddresses(3);
         for (HostPort self : addresses) {
             Machine machine = new Machine();
             Path own = directory.resolve("at-" + self.port());

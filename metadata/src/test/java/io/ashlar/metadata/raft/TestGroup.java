@@ -70,6 +70,11 @@ final class TestGroup implements AutoCloseable {
         return List.copyOf(free);
     }
 
+    /** Of the loopback, with such ports. */
+    static List<HostPort> freeAddresses(int count) {
+        return freePorts(count).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
+    }
+
     PeerConfig config(String id) {
         return settings.apply(PeerConfig.of(id, PeerAddress.format(peers), directory.resolve(id)));
     }
