@@ -31,6 +31,9 @@ final class Outbox {
     private int chunksInNetwork;
     private boolean turnEndAwaited;
 
+    /** Whether the network has yet to take chunks of an earlier turn. */
+    private boolean behind;
+
     /**
      * Empty.
      *
@@ -71,10 +74,11 @@ final class Outbox {
 
     private void endTurn() {
         turnEndAwaited = false;
-        if (chunksInNetwork == 0) {
+        if (!behind) {
             handOver();
         }
         channel.flush();
+        behind = chunksInNetwork > 0;
     }
 
     private void handOver() {
@@ -95,8 +99,11 @@ final class Outbox {
         if (waitingBytes > 0) {
             progress.run();
         }
-        if (chunksInNetwork == 0 && chunk.isReadable()) {
-            awaitTurnEnd();
+        if (chunksInNetwork == 0) {
+            behind = false;
+            if (chunk.isReadable()) {
+                awaitTurnEnd();
+            }
         }
     }
 
