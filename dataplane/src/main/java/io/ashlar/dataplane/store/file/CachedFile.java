@@ -22,7 +22,13 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     private final NativeFile file;
     private final MemorySegment map;
     private final long length;
+    private final Unsettled unsettled;
     private volatile int wary = WARY;
+
+    /** Says which bytes are on their way to the disk: the cache may have older ones. */
+    interface Unsettled {
+        boolean test(long at, int length);
+    }
 
     /** Of each thread that reads: where the kernel puts bytes, and what tells it so. */
     private static final class Memory {
@@ -37,7 +43,8 @@ final class CachedFile implements CachedBytes, AutoCloseable {
      *
      * @throws IOException if this system cannot read so
      */
-    CachedFile(Path path, long length) throws IOException {
+    CachedFile(Path path, long length, Unsettled unsettled) throws IOException {
+        this.unsettled = unsettled;
         this.file = NativeFile.openCached(path);
         this.length = length;
         try {
@@ -72,7 +79,7 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     }
 
     private boolean take(Memory memory, int length, long at, Sink sink) {
-        if (file.readNow(memory.vector, length, at) < length) {
+        if (unsettled.test(at, length) || file.readNow(memory.vector, length, at) < length) {
             return false;
         }
         MemorySegment.copy(memory.bytes, ValueLayout.JAVA_BYTE, 0, memory.copy, 0, length);

@@ -25,7 +25,7 @@ final class ChannelFile implements DeviceFile {
     private final FileChannel channel;
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
-    private Optional<DirectWriter> directWriter = Optional.empty();
+    private volatile Optional<DirectWriter> directWriter = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
 
     ChannelFile(Path path, FileChannel channel) throws IOException {
@@ -41,30 +41,52 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public void write(ByteBuffer source, long at) throws IOException {
+        settle();
+        writeCached(source, at);
+    }
+
+    private void writeCached(ByteBuffer source, long at) throws IOException {
         long to = at;
         while (source.hasRemaining()) {
             int n = channel.write(piece(source), to);
             source.position(source.position() + n);
             to += n;
         }
-        length = Math.max(length, to); // one thread writes
+        grown(to);
+    }
+
+    private synchronized void grown(long to) {
+        length = Math.max(length, to);
     }
 
     @Override
-    public ByteSink uncached() {
+    public WriteBehind uncached() {
         if (directWriter.isEmpty()) {
             try {
-                directWriter = Optional.of(new DirectWriter(path));
+                directWriter =
+                        Optional.of(new DirectWriter(new KernelQueue(path), this::writeCached));
             } catch (IOException | LinkageError e) {
                 LOG.debug("{} is written through the page cache only: {}", path, Reason.of(e));
             }
         }
-        return this::writeUncached;
+        return directWriter.<WriteBehind>map(Uncached::new).orElse(this::write);
     }
 
-    private void writeUncached(ByteBuffer source, long at) throws IOException {
-        int written = directWriter.isPresent() ? directWriter.get().write(source, at, length) : 0;
-        write(source, at + written);
+    private void settle() throws IOException {
+        if (directWriter.isPresent()) {
+            directWriter.get().settle();
+        }
+    }
+
+    private boolean isUnsettled(long at, int bytes) {
+        return directWriter.isPresent() && directWriter.get().isUnsettled(at, bytes);
+    }
+
+    private int readSettled(ByteSource way, ByteBuffer target, long at) throws IOException {
+        if (isUnsettled(at, target.remaining())) {
+            settle();
+        }
+        return way.read(target, at);
     }
 
     @Override
@@ -78,6 +100,7 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public void truncate(long shorter) throws IOException {
+        settle();
         channel.truncate(shorter);
         length = shorter;
     }
@@ -93,6 +116,10 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public int read(ByteBuffer target, long at) throws IOException {
+        return readSettled(this::readCached, target, at);
+    }
+
+    private int readCached(ByteBuffer target, long at) throws IOException {
         int total = 0;
         while (target.hasRemaining()) {
             int n = channel.read(piece(target), at + total);
@@ -117,7 +144,8 @@ final class ChannelFile implements DeviceFile {
         if (onDisk.isEmpty()) {
             onDisk = Optional.of(directReader());
         }
-        return onDisk.get();
+        ByteSource disk = onDisk.get();
+        return (target, at) -> readSettled(disk, target, at);
     }
 
     private ByteSource directReader() {
@@ -133,7 +161,7 @@ final class ChannelFile implements DeviceFile {
     public Optional<CachedBytes> cached(long length) {
         if (cached.isEmpty()) {
             try {
-                cached = Optional.of(new CachedFile(path, length));
+                cached = Optional.of(new CachedFile(path, length, this::isUnsettled));
             } catch (IOException | LinkageError e) {
                 LOG.warn("{} is read by threads of the device only: {}", path, Reason.of(e));
             }
@@ -143,6 +171,7 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public void sync() throws IOException {
+        settle();
         channel.force(false); // fdatasync: the length on disk is synced when it changed
     }
 
@@ -150,7 +179,6 @@ final class ChannelFile implements DeviceFile {
     public void close() throws IOException {
         channel.close();
         directWriter.ifPresent(DirectWriter::close);
-        directWriter = Optional.empty();
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
             cached = Optional.empty(); // closed once, however often this is
@@ -159,6 +187,29 @@ final class ChannelFile implements DeviceFile {
         if (onDisk.orElse(this) instanceof DirectReader reader) {
             onDisk = Optional.empty(); // closed once, however often this is
             reader.close();
+        }
+    }
+
+    private final class Uncached implements WriteBehind {
+        private final DirectWriter writer;
+
+        Uncached(DirectWriter writer) {
+            this.writer = writer;
+        }
+
+        @Override
+        public void write(ByteBuffer source, long at) throws IOException {
+            long end = at + source.remaining();
+            if (writer.write(source, at, length)) {
+                grown(end);
+            } else {
+                ChannelFile.this.write(source, at);
+            }
+        }
+
+        @Override
+        public void reclaim(ByteBuffer memory) throws IOException {
+            writer.reclaim(memory);
         }
     }
 }

@@ -10,12 +10,12 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
     long size() throws IOException;
 
     /**
-     * The same file for bytes that nobody is going to read soon: they may go past the page cache,
-     * and the writer then waits for the disk. They need a {@link #sync} like any others. To be
-     * asked for as the file is opened: later its name may be another's.
+     * The same file for bytes that nobody is going to read soon: they may go past the page cache.
+     * They need a {@link #sync} like any others. To be asked for as the file is opened: later its
+     * name may be another's.
      */
-    default ByteSink uncached() {
-        return this;
+    default WriteBehind uncached() {
+        return this::write;
     }
 
     /**

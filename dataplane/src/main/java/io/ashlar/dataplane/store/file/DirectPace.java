@@ -3,12 +3,12 @@ package io.ashlar.dataplane.store.file;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says whether a disk is fast enough to be written past the page cache. The writer waits for each
- * such write: a slower disk is better left to the kernel, which writes behind. One thread at a
- * time.
+ * Says whether a disk is fast enough to be written past the page cache. The writer waits when a few
+ * megabytes are under way: a slower disk is better left to the kernel, which writes behind. One
+ * thread at a time.
  */
 final class DirectPace {
-    /** What a write may take, and a nanosecond more for each byte. */
+    /** How long a write may hold up its writer, and a nanosecond more for each byte. */
     private static final long WRITE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     /** Writes may fall behind by so much: any disk pauses now and then. */
@@ -27,7 +27,7 @@ final class DirectPace {
         return !paused;
     }
 
-    /** A write past the cache has ended. */
+    /** A write past the cache has held up its writer for so long. */
     void took(long nanos, int bytes) {
         behindNanos = Math.max(0, behindNanos + nanos - WRITE_NANOS - bytes);
         if (behindNanos > BEHIND_NANOS) {

@@ -3,53 +3,178 @@ package io.ashlar.dataplane.store.file;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
- * Writes a file with direct I/O where that works and pays. What it leaves, the caller writes
- * through the page cache, and so learns of a disk that is full or broken. One thread at a time.
+ * Appends to a file with direct I/O where that works and pays, and does not wait for the disk. What
+ * fails there is written through the page cache: that tells of a disk that is full or broken. One
+ * thread writes, any may wait.
  *
  * <p>The kernel keeps both ways coherent: it writes the cached pages of the range first, and drops
- * them before and after. That holds as long as no other write runs meanwhile.
+ * them before and after. Until then the range must not be read, and the file not otherwise written.
  */
 final class DirectWriter implements AutoCloseable {
-    private final NativeFile file;
-    private final DirectPace pace = new DirectPace();
 
-    /**
-     * Opens {@code path} once more.
-     *
-     * @throws IOException if its file system knows no direct I/O
-     */
-    DirectWriter(Path path) throws IOException {
-        this.file = NativeFile.openToWriteDirect(path);
+    private record Span(long from, long to) {
+        static final Span NONE = new Span(0, 0);
+
+        boolean overlaps(long at, long length) {
+            return at < to && from < at + length;
+        }
+    }
+
+    private record Write(ByteBuffer bytes, long at, Span memory) {
+        Write(ByteBuffer source, long at) {
+            this(source.slice(), at, addresses(source));
+        }
+
+        long end() {
+            return at + bytes.capacity();
+        }
+    }
+
+    private final WriteQueue queue;
+    private final ByteSink cache;
+    private final DirectPace pace = new DirectPace();
+    private final TreeMap<Long, Write> underWay = new TreeMap<>();
+    private final List<Write> failed = new ArrayList<>();
+    private Optional<IOException> lost = Optional.empty();
+    private long waitedNanos;
+    private boolean closed;
+
+    /** Of the file: holds every write that is under way, or lost. */
+    private volatile Span unsettled = Span.NONE;
+
+    /** Owns the queue; {@code cache} writes the same file through the page cache. */
+    DirectWriter(WriteQueue queue, ByteSink cache) {
+        this.queue = queue;
+        this.cache = cache;
     }
 
     /**
-     * Writes the beginning of what remains in {@code source}: mostly all of it, or nothing.
+     * Begins to write all that remains in {@code source}; false if that is left to the caller.
      *
      * @param length of the file now
      */
-    int write(ByteBuffer source, long at, long length) {
+    synchronized boolean write(ByteBuffer source, long at, long length) throws IOException {
         int bytes = source.remaining();
-        if (!source.isDirect() || !pace.admits(bytes)) {
-            return 0;
+        if (closed || lost.isPresent() || !source.isDirect() || !pace.admits(bytes)) {
+            return false;
         }
         long start = System.nanoTime();
-        // When a write beyond the end fails, ext4 frees all that was set aside there (P8).
-        boolean within = at + bytes <= length || file.extend(at, bytes);
-        int written = within ? file.write(MemorySegment.ofBuffer(source), at) : -1;
-        if (written < 0) {
-            pace.pause();
-            return 0;
+        if (at != unsettled.to || underWay.size() == WriteQueue.DEPTH) {
+            settle();
         }
-        pace.took(System.nanoTime() - start, bytes);
-        source.position(source.position() + written);
-        return written;
+        Write write = new Write(source, at);
+        // When a write beyond the end fails, ext4 frees all that was set aside there (P8).
+        boolean within = at + bytes <= length || queue.extend(at, bytes);
+        if (!within || !queue.begin(source, at)) {
+            pace.pause();
+            return false;
+        }
+        underWay.put(at, write);
+        source.position(source.limit());
+        collect(/* wait= */ false); // one that the kernel refuses has ended by now
+        pace.took(System.nanoTime() - start + waitedNanos, bytes);
+        waitedNanos = 0;
+        return true;
     }
 
+    /** See {@link WriteBehind#reclaim}. */
+    synchronized void reclaim(ByteBuffer memory) throws IOException {
+        if (memory.isDirect()) {
+            long start = System.nanoTime();
+            long address = addresses(memory).from;
+            await(write -> write.memory.overlaps(address, memory.remaining()));
+            waitedNanos += System.nanoTime() - start;
+        }
+    }
+
+    private static Span addresses(ByteBuffer memory) {
+        long address = MemorySegment.ofBuffer(memory).address();
+        return new Span(address, address + memory.remaining());
+    }
+
+    /** Whether these bytes may not have reached the file; never waits. */
+    boolean isUnsettled(long at, long length) {
+        return unsettled.overlaps(at, length);
+    }
+
+    /**
+     * Returns when all that was begun is in the file.
+     *
+     * @throws IOException from now on, if one of them could not be written either way
+     */
+    void settle() throws IOException {
+        if (isUnsettled(0, Long.MAX_VALUE)) {
+            await(_ -> true);
+        }
+    }
+
+    private synchronized void await(Predicate<Write> awaited) throws IOException {
+        while (lost.isEmpty() && isUnderWay(awaited)) {
+            collect(/* wait= */ true);
+        }
+        if (lost.isPresent()) {
+            throw new IOException(lost.get().getMessage(), lost.get());
+        }
+    }
+
+    private boolean isUnderWay(Predicate<Write> which) {
+        for (Write write : underWay.values()) {
+            if (which.test(write)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void collect(boolean wait) throws IOException {
+        try {
+            queue.collect(wait, this::ended);
+            if (!failed.isEmpty()) {
+                writeFailedAgain();
+            }
+        } catch (IOException e) {
+            lost = Optional.of(e);
+            unsettled = new Span(0, Long.MAX_VALUE);
+            throw e;
+        }
+        unsettled =
+                underWay.isEmpty()
+                        ? Span.NONE
+                        : new Span(underWay.firstKey(), underWay.lastEntry().getValue().end());
+    }
+
+    private void ended(long at, long written) {
+        Write write = underWay.remove(at);
+        if (write != null && written != write.bytes.capacity()) {
+            failed.add(write);
+        }
+    }
+
+    private void writeFailedAgain() throws IOException {
+        pace.pause();
+        while (!underWay.isEmpty()) { // they may share a page
+            queue.collect(/* wait= */ true, this::ended);
+        }
+        for (Write write : failed) {
+            cache.write(write.bytes, write.at);
+        }
+        failed.clear();
+    }
+
+    /** Waits for the disk, and tells nothing of the outcome: that is for a sync. */
     @Override
-    public void close() {
-        file.close();
+    public synchronized void close() {
+        if (!closed) {
+            closed = true;
+            queue.close();
+            underWay.clear();
+        }
     }
 }

@@ -14,9 +14,11 @@ import java.nio.file.Path;
  */
 final class NativeFile implements AutoCloseable {
 
+    static final boolean ARM = System.getProperty("os.arch").equals("aarch64");
+    static final boolean X86 = System.getProperty("os.arch").equals("amd64");
+
     private static final int CLOSE_ON_EXEC = 0x80000;
-    private static final int DIRECT =
-            System.getProperty("os.arch").equals("aarch64") ? 0x10000 : 0x4000;
+    private static final int DIRECT = ARM ? 0x10000 : 0x4000;
 
     private static final int READ_WRITE = 2;
     private static final int KEEP_SIZE = 1;
@@ -56,7 +58,7 @@ final class NativeFile implements AutoCloseable {
         return open(path, DIRECT);
     }
 
-    /** The same for {@link #write}. */
+    /** The same for writes. */
     static NativeFile openToWriteDirect(Path path) throws IOException {
         return open(path, READ_WRITE | DIRECT);
     }
@@ -99,9 +101,8 @@ final class NativeFile implements AutoCloseable {
         return (int) n;
     }
 
-    /** Writes once; returns how many bytes, negative if it failed. */
-    int write(MemorySegment source, long at) {
-        return (int) SystemCall.PWRITE.call(descriptor, source.address(), source.byteSize(), at);
+    int descriptor() {
+        return descriptor;
     }
 
     /**
@@ -181,7 +182,8 @@ final class NativeFile implements AutoCloseable {
         long _ = SystemCall.MUNMAP.call(map.address(), length);
     }
 
-    private static IOException failed(String what, Path path) {
+    /** Of this thread's last call. */
+    static IOException failed(String what, Path path) {
         int error = SystemCall.errno();
         return new IOException(what + " " + path + ": error " + error);
     }

@@ -22,13 +22,13 @@ enum SystemCall {
     CLOSE,
     PREAD,
     PREADV2,
-    PWRITE,
     FALLOCATE,
     STATX,
     MMAP,
     MUNMAP,
     MINCORE,
-    GETPAGESIZE;
+    GETPAGESIZE,
+    SYSCALL;
 
     private static final StructLayout STATE = Linker.Option.captureStateLayout();
     private static final long ERRNO = STATE.byteOffset(PathElement.groupElement("errno"));

@@ -57,14 +57,6 @@ final class CacheBypass {
         } else {
             streak = bulk && streak > 0 && streak <= FOLLOWERS ? streak + 1 : 0;
         }
-        return active();
-    }
-
-    /**
-     * Whether the last batch went past the cache. The next then waits for the disk either way: the
-     * cache lacks the page in which it begins.
-     */
-    boolean active() {
         return streak > 0;
     }
 }

@@ -70,9 +70,7 @@ final class DeviceCore {
         this.device = opened.device();
         this.tail =
                 new LogTail(
-                        device.superblock,
-                        device.log,
-                        device.segments,
+                        device,
                         surroundings.salts(),
                         options.batchBytes(),
                         options.aheadBytes(),
@@ -538,12 +536,9 @@ final class DeviceCore {
                 && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsErrand()));
     }
 
-    /**
-     * Whether the next {@link #goOn} has no long work, nothing to clean, and no write that waits
-     * for the disk.
-     */
+    /** Whether the next {@link #goOn} has no long work, and nothing to clean. */
     boolean atEase() {
-        return !busy() && parked.isEmpty() && !space.isShort() && !tail.bypass().active();
+        return !busy() && parked.isEmpty() && !space.isShort();
     }
 
     /** Whether requests wait for something that is written meanwhile. */

@@ -36,6 +36,9 @@ final class DeviceThread implements Errands, AutoCloseable {
     /** Longer than a few blocks take to reach the page cache. */
     private static final long QUICK_WRITE_NANOS = 250_000;
 
+    /** What each block may take beyond that. */
+    private static final long BLOCK_NANOS = 3_000;
+
     /** So long may other requests wait for a sync that another one asked for. */
     private static final long QUICK_SYNC_NANOS = 1_000_000;
 
@@ -256,7 +259,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         completions.gather();
         carryOut(core::flush);
         if (taken.isLight() && taken.blocks() > 0) {
-            writePace.took(System.nanoTime() - start);
+            writePace.took(Math.max(0, System.nanoTime() - start - taken.blocks() * BLOCK_NANOS));
         }
     }
 

@@ -7,25 +7,28 @@ import io.ashlar.dataplane.store.StoreRequest;
 /**
  * What was submitted for a device's next turn, as far as it tells how long that will take.
  *
- * @param blocks that clients write
+ * @param writes of clients
+ * @param blocks that they write
  * @param others whether there is anything but such writes and syncs
  */
-record Load(long blocks, boolean syncs, boolean others) {
-    static final Load NONE = new Load(0, false, false);
+record Load(int writes, long blocks, boolean syncs, boolean others) {
+    static final Load NONE = new Load(0, 0, false, false);
 
     /** More are better written beside the thread that receives the next ones. */
-    private static final int FEW_BLOCKS = 16;
+    private static final int FEW_WRITES = 16;
+
+    private static final int FEW_BLOCKS = 256;
 
     Load and(StoreRequest request) {
         if (request instanceof StoreRequest.Append(JournalRecord.Write write)
                 && write.change() instanceof Change.Data data) {
-            return new Load(blocks + data.range().count(), syncs, others);
+            return new Load(writes + 1, blocks + data.range().count(), syncs, others);
         }
         boolean sync = request instanceof StoreRequest.Sync;
-        return new Load(blocks, syncs || sync, others || !sync);
+        return new Load(writes, blocks, syncs || sync, others || !sync);
     }
 
     boolean isLight() {
-        return blocks <= FEW_BLOCKS && !others;
+        return writes <= FEW_WRITES && blocks <= FEW_BLOCKS && !others;
     }
 }

@@ -1,11 +1,10 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.dataplane.journal.Position;
-import io.ashlar.dataplane.store.file.ByteSink;
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.file.WriteBehind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -13,6 +12,8 @@ import java.util.function.LongSupplier;
  * The writing end of the log. Records gather in one buffer, which is written when it is full and at
  * {@link #flush}. A flush pads the last record to the disk's unit, so that no unit is written again
  * once it may have been synced: a torn write then harms nothing that was durable.
+ *
+ * <p>A batch that goes past the page cache ({@link CacheBypass}) is only queued for the disk.
  *
  * <p>With {@code aheadBytes} zeros go out beyond the log's end, where nothing is yet: with each
  * write ({@link CachePadding}), and into space that the file system has never written, before a
@@ -33,16 +34,17 @@ final class LogTail {
 
     private final Superblock superblock;
     private final DeviceFile log;
-    private final ByteSink uncached;
+    private final DeviceFile mark;
+    private final WriteBehind uncached;
     private final Segments segments;
     private final LongSupplier salts;
-    private final ByteBuffer buffer;
+    private final BatchMemory memory;
     private final CacheBypass bypass = new CacheBypass();
     private final CachePadding padding = new CachePadding();
-    private final int batchBytes;
     private final int aheadBytes;
     private final long firstNumber;
 
+    private ByteBuffer buffer;
     private int segment = -1;
     private long previous;
     private long previousEnd;
@@ -57,26 +59,16 @@ final class LogTail {
     private record Staged(LogRecord record, int payloadBytes, int start, int bytes, long number) {}
 
     /** Goes on after the record {@code number - 1} of the segment with generation previous. */
-    LogTail(
-            Superblock superblock,
-            DeviceFile log,
-            Segments segments,
-            LongSupplier salts,
-            int batchBytes,
-            int aheadBytes,
-            LogPosition from) {
-        this.superblock = superblock;
-        this.log = log;
+    LogTail(Device device, LongSupplier salts, int batchBytes, int aheadBytes, LogPosition from) {
+        this.superblock = device.superblock;
+        this.log = device.log;
+        this.mark = device.mark;
         this.uncached = log.uncached();
-        this.segments = segments;
+        this.segments = device.segments;
         this.salts = salts;
-        this.batchBytes = Math.max(batchBytes, 4 * superblock.unit());
         this.aheadBytes = aheadBytes;
-        this.buffer =
-                ByteBuffer.allocateDirect(this.batchBytes + 3 * PAGE)
-                        .alignedSlice(PAGE) // for direct I/O, with room for zeros behind a batch
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .limit(this.batchBytes);
+        this.memory = new BatchMemory(uncached, Math.max(batchBytes, 4 * superblock.unit()));
+        this.buffer = memory.whole();
         this.previous = from.generation();
         this.previousEnd = from.end();
         this.number = from.number();
@@ -168,6 +160,9 @@ final class LogTail {
         if (padded > buffer.remaining()) {
             flush();
         }
+        if (padded > buffer.remaining()) {
+            buffer = memory.awaitWhole();
+        }
         long at = end();
         unwritten = bufferAt; // before a map says that something lies there
         if (padded > buffer.remaining()) {
@@ -226,30 +221,50 @@ final class LogTail {
         if (buffer.position() == 0) {
             return;
         }
-        int gap = -buffer.position() & (superblock.unit() - 1);
+        if (bypass.takes(buffer.position()) && last.isPresent()) {
+            // File systems let a direct write wait for all others if it shares a block.
+            pad((int) Math.min(-end() & (Math.max(PAGE, superblock.unit()) - 1), left()));
+            queue();
+        } else {
+            pad(-buffer.position() & (superblock.unit() - 1));
+            writeOut();
+        }
+    }
+
+    private void pad(int gap) {
         if (gap > 0) {
             Staged staged = last.orElseThrow();
             int end = buffer.position();
-            buffer.position(staged.start);
+            buffer.limit(buffer.capacity()).position(staged.start);
             header(staged.record, staged.payloadBytes, staged.bytes + gap, staged.number);
             buffer.position(end);
             zeros(gap);
         }
-        writeOut();
     }
 
+    private void queue() throws IOException {
+        int bytes = buffer.position();
+        uncached.write(buffer.flip(), bufferAt);
+        new QueuedMark(number - 1).write(mark);
+        goOnIn(memory.awaitNext(bytes), bytes);
+    }
+
+    /** Through the page cache, which waits for all that was queued. */
     private void writeOut() throws IOException {
-        last = Optional.empty();
         int bytes = buffer.position();
         if (aheadBytes > 0) {
             buffer.limit(buffer.capacity());
             zeros(padding.zerosBehind(bufferAt, bytes, Math.min(left(), buffer.remaining())));
         }
-        ByteSink way = bypass.takes(bytes) ? uncached : log;
-        way.write(buffer.flip(), bufferAt);
-        bufferAt += bytes;
-        written += bytes;
-        buffer.clear().limit(batchBytes);
+        log.write(buffer.flip(), bufferAt);
+        goOnIn(memory.whole(), bytes);
+    }
+
+    private void goOnIn(ByteBuffer next, int writtenBytes) {
+        buffer = next;
+        last = Optional.empty();
+        bufferAt += writtenBytes;
+        written += writtenBytes;
         unwritten = Long.MAX_VALUE;
     }
 

@@ -48,18 +48,30 @@ final class Recovery {
      * @param table as it was left
      * @param end where the log ends
      * @param synced number through which it was synced, as far as anything says
+     * @param queued what was on its way past the page cache
      * @param scan what read it
      */
-    record Found(Device device, DeviceTable table, LogPosition end, long synced, LogScan scan) {
+    record Found(
+            Device device,
+            DeviceTable table,
+            LogPosition end,
+            long synced,
+            QueuedMark queued,
+            LogScan scan) {
 
         /** Whether records are missing that had been synced. */
         boolean cut() {
             return end.number() <= synced;
         }
 
+        /** Whether a write has failed that the last process had answered and not awaited. */
+        boolean fellShort() {
+            return !table.clean() && end.number() <= queued.through();
+        }
+
         /** Whether writes may be gone: all mirrors of the device are suspect then (P5). */
         boolean mayLackWrites(CacheLife now) {
-            return table.mayLackWrites(now) || cut() || table.syncFailed();
+            return table.mayLackWrites(now) || cut() || fellShort() || table.syncFailed();
         }
     }
 
@@ -100,10 +112,7 @@ final class Recovery {
      * behind: a full device that is killed again and again would run out of segments.
      */
     private long goesOnAt(Found found) throws IOException {
-        boolean orderly =
-                !found.table.syncFailed()
-                        && !found.cut()
-                        && !found.table.mayLackWrites(device.life);
+        boolean orderly = !found.mayLackWrites(device.life);
         return orderly && shortOfSegments() ? found.scan.vacantAt() : 0;
     }
 
@@ -181,7 +190,7 @@ final class Recovery {
         Foresight foresight = new Foresight();
         LogPosition end = scan.walk(root.position(), foresight);
         foresight.applyAll();
-        return new Found(device, table, end, scan.synced(), scan);
+        return new Found(device, table, end, scan.synced(), QueuedMark.read(device.mark), scan);
     }
 
     private void refuseShortLog(SyncedMark mark) throws IOException {
@@ -278,6 +287,13 @@ final class Recovery {
                     files.place(),
                     found.end.number(),
                     found.synced);
+        } else if (found.fellShort()) {
+            LOG.warn(
+                    "device {}: its log ends at record {} but was written through {}: all its"
+                            + " mirrors are suspect",
+                    files.place(),
+                    found.end.number(),
+                    found.queued.through());
         }
         if (found.mayLackWrites(device.life)) {
             device.mirrors.values().forEach(mirror -> mirror.row = mirror.row.suspect());
@@ -285,6 +301,9 @@ final class Recovery {
         // 1. What was found is durable, so that records may say so. 2. The verdict.
         syncLog();
         device.table.replace(device.table(false, false, 0).encode(), device.version);
+        if (!found.queued.equals(QueuedMark.NONE)) {
+            QueuedMark.NONE.write(device.mark); // its numbers may be given again
+        }
         mend(device.root);
         try (TwinFile twin =
                 TwinFile.open(files, Superblock.NAME, Superblock.MAGIC, Superblock.VERSION)) {

@@ -16,11 +16,11 @@ import java.nio.ByteOrder;
 record SyncedMark(long through, long logBytes) {
 
     static final String NAME = "synced";
+    static final int BYTES = 32;
     static final SyncedMark UNKNOWN = new SyncedMark(0, 0);
 
     private static final int MAGIC = 0x4d485341; // "ASHM"
     private static final int VERSION = 1;
-    private static final int BYTES = 32;
 
     void write(DeviceFile file) throws IOException {
         ByteBuffer mark = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);

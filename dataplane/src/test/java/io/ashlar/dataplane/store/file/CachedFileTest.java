@@ -39,7 +39,7 @@ final class CachedFileTest {
     }
 
     private CachedFile open() throws IOException {
-        return new CachedFile(file, 1L << 40);
+        return new CachedFile(file, 1L << 40, (_, _) -> false);
     }
 
     private CachedBytes.Sink sink(int length) {

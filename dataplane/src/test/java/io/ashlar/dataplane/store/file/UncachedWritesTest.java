@@ -33,7 +33,7 @@ final class UncachedWritesTest {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(2 * MOST).alignedSlice(4096);
     private DirectoryFiles files;
     private DeviceFile file;
-    private ByteSink uncached;
+    private WriteBehind uncached;
 
     @BeforeEach
     void create() throws IOException {
@@ -104,6 +104,24 @@ final class UncachedWritesTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The cache is filled with the old bytes while the new ones are on their way. */
+    @Test
+    void theCacheNeverShowsWhatAQueuedWriteReplaces() throws IOException {
+        CachedBytes cache = file.cached(SIZE).orElseThrow();
+        for (int round = 0; round < 200; round++) {
+            uncached.reclaim(buffer.clear());
+            uncached.write(fresh(0, MOST), 0);
+            for (int look = 0; look < 20; look++) {
+                boolean _ = cache.fetch(CachedBytes.MOST, MOST / 2, this::checkMiddle);
+            }
+            check(round % 2 == 0 ? file : file.onDisk(), 0, MOST);
+        }
+    }
+
+    private void checkMiddle(byte[] found) {
+        assertArrayEquals(Arrays.copyOfRange(model, MOST / 2, MOST / 2 + found.length), found);
     }
 
     /** As on a disk with larger sectors. */

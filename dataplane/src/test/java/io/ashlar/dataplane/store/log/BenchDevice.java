@@ -48,6 +48,10 @@ final class BenchDevice implements Errands {
         return device;
     }
 
+    void expectNoReads(MirrorId mirror) {
+        core.expectReads(mirror, false);
+    }
+
     /** Reads past the device's thread. */
     QuickReads quickReads(DiskReads disk, QuickReads.Otherwise otherwise) {
         return core.quickReads(disk, otherwise);

@@ -46,7 +46,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
                         Samples.CLUSTER,
                         Surroundings.of(directory),
                         LogOptions.DEFAULT);
-        new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
+        new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 512)));
     }
 
     @AfterEach
@@ -117,7 +117,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
         assertEquals(
                 new StoreAnswer.Blocks(Samples.payload(seq, 1)),
                 new Asker(store).ask(Samples.M1, new StoreRequest.Read(Samples.range(0, 1))));
-        assertFalse(doneHere(blocks(17)));
+        assertFalse(doneHere(blocks(257)));
     }
 
     @Test

@@ -56,14 +56,12 @@ final class CacheBypassTest {
     }
 
     @Test
-    void aLoneWriterDoesNotWaitForTheDiskForLong() {
+    void aLoneWriterGetsTheCacheBack() {
         assertFalse(takes(LONG, UNREAD));
         assertTrue(takes(LONG, UNREAD, UNREAD));
         for (int i = 0; i < CacheBypass.FOLLOWERS; i++) {
             assertTrue(takes(LONG, UNREAD));
         }
-        assertTrue(bypass.active());
         assertFalse(takes(LONG, UNREAD));
-        assertFalse(bypass.active());
     }
 }

@@ -4,6 +4,7 @@ import io.ashlar.dataplane.store.file.ByteSource;
 import io.ashlar.dataplane.store.file.CachedBytes;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DeviceFiles;
+import io.ashlar.dataplane.store.file.WriteBehind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -19,6 +20,11 @@ final class FaultyFiles implements DeviceFiles {
         default void write(String name, DeviceFile file, ByteBuffer source, long at)
                 throws IOException {
             file.write(source, at);
+        }
+
+        /** {@code through} writes as any other write does. */
+        default WriteBehind uncached(DeviceFile file, WriteBehind through) {
+            return through;
         }
 
         default boolean reserve(String name, DeviceFile file, long at, long length)
@@ -100,6 +106,11 @@ final class FaultyFiles implements DeviceFiles {
         @Override
         public void write(ByteBuffer source, long at) throws IOException {
             fault.write(name, file, source, at);
+        }
+
+        @Override
+        public WriteBehind uncached() {
+            return fault.uncached(file, this::write);
         }
 
         @Override

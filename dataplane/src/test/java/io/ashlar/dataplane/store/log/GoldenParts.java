@@ -26,9 +26,7 @@ final class GoldenParts implements Errands {
         device = opened.device();
         tail =
                 new LogTail(
-                        device.superblock,
-                        device.log,
-                        device.segments,
+                        device,
                         () -> 0x5a17 + device.segments.nextGeneration(),
                         BUFFER,
                         0,

@@ -1,0 +1,111 @@
+package io.ashlar.dataplane.store.log;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.StoredMirror;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real process that keeps a real disk's queue full is killed: the kernel ends its writes. */
+@Timeout(120)
+final class KilledWhileQueuedTest {
+    private static final String ANSWERED = "answered ";
+    private static final int BLOCKS = 64;
+    private static final int PLACES = 64;
+
+    /** Prepared, so that the writer is faster than the disk. */
+    private static final List<Payload> PAYLOADS =
+            IntStream.range(0, 7).mapToObj(seed -> Samples.payload(seed, BLOCKS)).toList();
+
+    @Test
+    void allThatWasAnsweredIsThere(@TempDir Path directory) throws Exception {
+        DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
+        try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+            new Asker(store)
+                    .done(Samples.M1, new StoreRequest.Create(Samples.label(1, PLACES * BLOCKS)));
+        }
+        for (int writes : new int[] {100, 700, 1500}) {
+            long answered = killAfter(writes, directory);
+            try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
+                StoredMirror found = store.recovered().getFirst();
+                long last = found.last().seq();
+                assertTrue(last >= answered, last + " of " + answered);
+                assertFalse(found.standing().suspect());
+                for (long seq = last - PLACES + 1; seq <= last; seq++) {
+                    assertEquals(payload(seq), new Asker(store).read(Samples.M1, place(seq)));
+                }
+            }
+        }
+    }
+
+    /** Returns the last seq that the writer had an answer for. */
+    private static long killAfter(int writes, Path directory)
+            throws IOException, InterruptedException {
+        Process writer =
+                new ProcessBuilder(
+                                ProcessHandle.current().info().command().orElseThrow(),
+                                "--enable-native-access=ALL-UNNAMED",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Writer.class.getName(),
+                                directory.toString())
+                        .redirectErrorStream(true)
+                        .start();
+        long answered = 0;
+        int left = writes;
+        try (BufferedReader lines = writer.inputReader(UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (line.startsWith(ANSWERED)) {
+                    answered = Long.parseLong(line.substring(ANSWERED.length()));
+                    if (--left == 0) {
+                        writer.toHandle().destroyForcibly(); // leaves its output open
+                    }
+                }
+            }
+        } finally {
+            writer.destroyForcibly().waitFor();
+        }
+        assertTrue(left <= 0, "the writer ended by itself");
+        return answered;
+    }
+
+    private static BlockRange place(long seq) {
+        return Samples.range(seq % PLACES * BLOCKS, BLOCKS);
+    }
+
+    private static Payload payload(long seq) {
+        return PAYLOADS.get((int) (seq % PAYLOADS.size()));
+    }
+
+    /** Writes until it is killed, or nobody listens. */
+    static final class Writer {
+        private Writer() {}
+
+        public static void main(String[] args) {
+            try (LogStore store = LogStore.open(Path.of(args[0]), Samples.CLUSTER)) {
+                store.expectReads(Samples.M1, false);
+                long seq = store.recovered().getFirst().last().seq();
+                while (!System.out.checkError()) {
+                    seq++;
+                    Change change = new Change.Data(place(seq), payload(seq));
+                    new Asker(store).done(Samples.M1, Samples.write(1, seq, change, seq - 1));
+                    System.out.println(ANSWERED + seq);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.ashlar.dataplane.store.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.Standing;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.file.WriteBehind;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A device whose disk takes the bytes of a queued write at the last moment, or never. */
+final class QueuedWritesTest implements FaultyFiles.Fault {
+    private static final int SEGMENT = 2 << 20;
+    private static final int BLOCKS = 4096;
+    private static final LogOptions OPTIONS = new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 64, 1);
+
+    private record Queued(DeviceFile file, ByteBuffer bytes, long at) {}
+
+    private final ForgetfulDisk disk = new ForgetfulDisk();
+    private final List<Queued> queued = new ArrayList<>();
+    private final Payload[] model = new Payload[BLOCKS];
+    private final Random random = new Random(1);
+    private BenchDevice device;
+    private long seq;
+    private int mostQueued;
+
+    @BeforeEach
+    void create() throws IOException {
+        DeviceFormat.format(
+                disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L * SEGMENT, SEGMENT, 512));
+        device = open();
+        device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
+    }
+
+    private BenchDevice open() throws IOException {
+        BenchDevice opened =
+                new BenchDevice(
+                        new FaultyFiles(disk, this),
+                        new Surroundings(Samples.boot("boot"), random::nextLong),
+                        OPTIONS);
+        opened.expectNoReads(Samples.M1);
+        return opened;
+    }
+
+    private StoredMirror startAgain() throws IOException {
+        device = open();
+        StoredMirror found = device.recovered().getFirst();
+        seq = found.last().seq();
+        return found;
+    }
+
+    @Override
+    public WriteBehind uncached(DeviceFile file, WriteBehind through) {
+        return new WriteBehind() {
+            @Override
+            public void write(ByteBuffer source, long at) {
+                assertEquals(0, (at + source.remaining()) % CachePadding.PAGE_BYTES);
+                queued.add(new Queued(file, source.slice(), at));
+                mostQueued = Math.max(mostQueued, queued.size());
+            }
+
+            @Override
+            public void reclaim(ByteBuffer memory) throws IOException {
+                for (Queued write : List.copyOf(queued)) {
+                    MemorySegment used = MemorySegment.ofBuffer(write.bytes);
+                    if (used.asOverlappingSlice(MemorySegment.ofBuffer(memory)).isPresent()) {
+                        land(write);
+                    }
+                }
+            }
+        };
+    }
+
+    private void land(Queued write) throws IOException {
+        queued.removeIf(other -> other.at == write.at);
+        write.file.write(write.bytes, write.at);
+    }
+
+    private void landAll(String name) throws IOException {
+        while (name.equals(Device.LOG) && !queued.isEmpty()) {
+            land(queued.getLast());
+        }
+    }
+
+    @Override
+    public void write(String name, DeviceFile file, ByteBuffer source, long at) throws IOException {
+        landAll(name);
+        file.write(source, at);
+    }
+
+    @Override
+    public int read(String name, DeviceFile file, ByteBuffer target, long at) throws IOException {
+        landAll(name);
+        return file.read(target, at);
+    }
+
+    @Override
+    public void sync(String name, DeviceFile file) throws IOException {
+        landAll(name);
+        file.sync();
+    }
+
+    /** One batch of writes with so many blocks each, all of them answered. */
+    private void batch(int writes, int blocks) {
+        List<List<StoreAnswer>> answers = new ArrayList<>();
+        for (int i = 0; i < writes; i++) {
+            int first = random.nextInt(BLOCKS - blocks);
+            Payload payload = Samples.payload(++seq, blocks);
+            Change change = new Change.Data(Samples.range(first, blocks), payload);
+            answers.add(device.ask(Samples.M1, Samples.write(1, seq, change, seq - 1)));
+            for (int block = 0; block < blocks; block++) {
+                model[first + block] = payload.slice(block, 1);
+            }
+        }
+        device.flush();
+        while (device.parked()) {
+            device.sync();
+        }
+        answers.forEach(answer -> assertEquals(List.of(new StoreAnswer.Done()), answer));
+    }
+
+    private void checkAll() {
+        for (int block = 0; block < BLOCKS; block++) {
+            assertEquals(
+                    new StoreAnswer.Blocks(model[block] == null ? Payload.zeros(1) : model[block]),
+                    device.settle(Samples.M1, new StoreRequest.Read(Samples.range(block, 1))));
+        }
+    }
+
+    @Test
+    void batchesOfAnySizeSurviveAKill() throws IOException {
+        int[] lengths = {1, 8, 16, 16, 16, 17, 32, 32, 100, 256};
+        for (int life = 0; life < 4; life++) {
+            for (int i = 0; i < 150; i++) {
+                batch(1 + random.nextInt(3), lengths[random.nextInt(lengths.length)]);
+                if (random.nextInt(20) == 0) {
+                    device.sync();
+                }
+            }
+            landAll(Device.LOG);
+            assertFalse(startAgain().standing().suspect());
+            checkAll();
+        }
+        assertTrue(mostQueued > 2, mostQueued + " at most");
+    }
+
+    @Test
+    void aWriteThatFailsBehindAKillMakesMirrorsSuspect() throws IOException {
+        batch(2, 16);
+        batch(1, 16);
+        queued.removeLast();
+        landAll(Device.LOG);
+
+        StoredMirror found = startAgain();
+
+        assertEquals(2, found.last().seq());
+        assertTrue(found.standing().suspect());
+    }
+
+    @Test
+    void itsLossIsHeldAgainstThemOnce() throws IOException {
+        batch(4, 16);
+        queued.clear();
+        assertTrue(startAgain().standing().suspect());
+        device.settle(Samples.M1, new StoreRequest.Persist(Standing.NEW));
+
+        assertFalse(startAgain().standing().suspect());
+    }
+}
