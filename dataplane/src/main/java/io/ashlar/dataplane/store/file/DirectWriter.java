@@ -1,13 +1,14 @@
 package io.ashlar.dataplane.store.file;
 
+import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Appends to a file with direct I/O where that works and pays, and does not wait for the disk. What
@@ -21,6 +22,7 @@ final class DirectWriter implements AutoCloseable {
 
     private record Span(long from, long to) {
         static final Span NONE = new Span(0, 0);
+        static final Span ALL = new Span(0, Long.MAX_VALUE);
 
         boolean overlaps(long at, long length) {
             return at < to && from < at + length;
@@ -42,7 +44,7 @@ final class DirectWriter implements AutoCloseable {
     private final DirectPace pace = new DirectPace();
     private final TreeMap<Long, Write> underWay = new TreeMap<>();
     private final List<Write> failed = new ArrayList<>();
-    private Optional<IOException> lost = Optional.empty();
+    private @Nullable Throwable loss;
     private long waitedNanos;
     private boolean closed;
 
@@ -60,12 +62,16 @@ final class DirectWriter implements AutoCloseable {
      *
      * @param length of the file now
      */
-    synchronized boolean write(ByteBuffer source, long at, long length) throws IOException {
+    boolean write(ByteBuffer source, long at, long length) throws IOException {
+        return write(source, at, length, System.nanoTime()); // a sync may hold the lock
+    }
+
+    private synchronized boolean write(ByteBuffer source, long at, long length, long start)
+            throws IOException {
         int bytes = source.remaining();
-        if (closed || lost.isPresent() || !source.isDirect() || !pace.admits(bytes)) {
+        if (closed || loss != null || !source.isDirect() || !pace.admits(bytes)) {
             return false;
         }
-        long start = System.nanoTime();
         if (at != unsettled.to || underWay.size() == WriteQueue.DEPTH) {
             settle();
         }
@@ -116,11 +122,11 @@ final class DirectWriter implements AutoCloseable {
     }
 
     private synchronized void await(Predicate<Write> awaited) throws IOException {
-        while (lost.isEmpty() && isUnderWay(awaited)) {
+        while (loss == null && isUnderWay(awaited)) {
             collect(/* wait= */ true);
         }
-        if (lost.isPresent()) {
-            throw new IOException(lost.get().getMessage(), lost.get());
+        if (loss != null) {
+            throw new IOException(Reason.of(loss), loss);
         }
     }
 
@@ -139,9 +145,9 @@ final class DirectWriter implements AutoCloseable {
             if (!failed.isEmpty()) {
                 writeFailedAgain();
             }
-        } catch (IOException e) {
-            lost = Optional.of(e);
-            unsettled = new Span(0, Long.MAX_VALUE);
+        } catch (IOException | RuntimeException | Error e) { // the kernel tells of a write once
+            loss = e;
+            unsettled = Span.ALL;
             throw e;
         }
         unsettled =

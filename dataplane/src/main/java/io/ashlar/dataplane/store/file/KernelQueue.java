@@ -9,6 +9,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,12 @@ final class KernelQueue implements WriteQueue {
 
     private static final int INTERRUPTED = 4;
 
+    /**
+     * Ext4, XFS and btrfs: they keep the page cache free of what such a write replaces. On FUSE a
+     * neighbour's read may leave the old bytes there.
+     */
+    private static final Set<Long> COHERENT = Set.of(0xEF53L, 0x58465342L, 0x9123683EL);
+
     private final Path path;
     private final NativeFile file;
     private final MemorySegment request = allocate(REQUEST_BYTES);
@@ -68,7 +75,7 @@ final class KernelQueue implements WriteQueue {
     /**
      * Opens {@code path} once more.
      *
-     * @throws IOException if its file system knows no direct I/O
+     * @throws IOException if its file system is not known to be fit for it
      */
     KernelQueue(Path path) throws IOException {
         if (!NativeFile.ARM && !NativeFile.X86) {
@@ -76,6 +83,14 @@ final class KernelQueue implements WriteQueue {
         }
         this.path = path;
         this.file = NativeFile.openToWriteDirect(path);
+        try {
+            if (!COHERENT.contains(file.fileSystem())) {
+                throw new IOException("its file system is none of ext4, XFS and btrfs");
+            }
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
         request.set(JAVA_SHORT, OPCODE, PWRITE);
         request.set(JAVA_INT, DESCRIPTOR, file.descriptor());
         requests.set(JAVA_LONG, 0, request.address());

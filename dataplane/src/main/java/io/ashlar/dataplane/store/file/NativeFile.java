@@ -135,6 +135,17 @@ final class NativeFile implements AutoCloseable {
         }
     }
 
+    /** The magic number of its file system's kind. */
+    long fileSystem() throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
+            if ((int) SystemCall.FSTATFS.call(descriptor, found.address()) != 0) {
+                throw failed("look at the file system of", path);
+            }
+            return found.get(JAVA_LONG, 0);
+        }
+    }
+
     /** What tells the kernel where bytes go. */
     static MemorySegment vector(Arena arena, MemorySegment bytes) {
         MemorySegment vector = arena.allocate(2 * Long.BYTES, Long.BYTES);

@@ -24,6 +24,7 @@ enum SystemCall {
     PREADV2,
     FALLOCATE,
     STATX,
+    FSTATFS,
     MMAP,
     MUNMAP,
     MINCORE,

@@ -11,6 +11,10 @@ import java.nio.ByteBuffer;
  */
 public interface WriteBehind extends ByteSink {
 
-    /** Returns once no write needs what remains in {@code memory}. */
+    /**
+     * Returns once no write needs what remains in {@code memory}.
+     *
+     * @throws IOException if any write is lost
+     */
     default void reclaim(ByteBuffer memory) throws IOException {}
 }

@@ -39,8 +39,13 @@ final class BatchMemory {
 
     /** The same, as soon as the disk reads none. */
     ByteBuffer awaitWhole() throws IOException {
-        disk.reclaim(memory.clear());
+        awaitDisk();
         return whole();
+    }
+
+    /** Returns when the disk reads none of it. */
+    void awaitDisk() throws IOException {
+        disk.reclaim(memory.duplicate().clear());
     }
 
     /** The window behind the batch that the disk has been given, of so many bytes. */

@@ -149,6 +149,7 @@ final class DeviceCore {
     void tick() {
         try {
             if (failure.isEmpty()) {
+                tail.awaitQueued();
                 surplus.tick();
             }
         } catch (IOException e) {

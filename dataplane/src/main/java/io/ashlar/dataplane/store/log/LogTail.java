@@ -158,10 +158,13 @@ final class LogTail {
         }
         int bytes = Math.toIntExact(RecordFrame.unpadded(record.body().length, payload.length));
         if (padded > buffer.remaining()) {
-            flush();
+            flushBefore(padded);
         }
         if (padded > buffer.remaining()) {
             buffer = memory.awaitWhole();
+        }
+        if (padded > left()) {
+            throw new IllegalStateException("a record of " + padded + " bytes fits no segment");
         }
         long at = end();
         unwritten = bufferAt; // before a map says that something lies there
@@ -218,12 +221,18 @@ final class LogTail {
 
     /** Writes all that is staged. When it returns, a crash of the process loses none of it. */
     void flush() throws IOException {
+        flushBefore(0);
+    }
+
+    /** Leaves room in the segment for the next record, of so many bytes. */
+    private void flushBefore(long nextBytes) throws IOException {
         if (buffer.position() == 0) {
             return;
         }
-        if (bypass.takes(buffer.position()) && last.isPresent()) {
-            // File systems let a direct write wait for all others if it shares a block.
-            pad((int) Math.min(-end() & (Math.max(PAGE, superblock.unit()) - 1), left()));
+        // File systems let a direct write wait for all others if it shares a block.
+        int toPage = (int) (-end() & (Math.max(PAGE, superblock.unit()) - 1));
+        if (bypass.takes(buffer.position()) && last.isPresent() && toPage + nextBytes <= left()) {
+            pad(toPage);
             queue();
         } else {
             pad(-buffer.position() & (superblock.unit() - 1));
@@ -266,6 +275,11 @@ final class LogTail {
         bufferAt += writtenBytes;
         written += writtenBytes;
         unwritten = Long.MAX_VALUE;
+    }
+
+    /** Returns when the disk has ended all that was queued, and throws if any of it is lost. */
+    void awaitQueued() throws IOException {
+        memory.awaitDisk();
     }
 
     /** Before a sync: sees to it that the next small one finds space that was written before. */

@@ -25,6 +25,7 @@ final class DirectWriterTest implements WriteQueue {
     private final DirectWriter writer = new DirectWriter(this, this::cache);
     private boolean refusesAtOnce;
     private boolean broken;
+    private boolean heapFull;
 
     @Override
     public boolean begin(ByteBuffer source, long at) {
@@ -51,6 +52,9 @@ final class DirectWriterTest implements WriteQueue {
     private void cache(ByteBuffer source, long at) throws IOException {
         assertTrue(queued.isEmpty(), "beside a direct write");
         assertEquals(BYTES, source.remaining());
+        if (heapFull) {
+            throw new OutOfMemoryError("planted");
+        }
         if (broken) {
             throw new IOException("Input/output error");
         }
@@ -118,6 +122,16 @@ final class DirectWriterTest implements WriteQueue {
         refusesAtOnce = true;
         assertTrue(write(0));
         assertEquals(List.of(0L), cached);
+    }
+
+    @Test
+    void noSyncSucceedsOnceAReaderHasLostTrack() throws IOException {
+        outcomes.put(0L, -5L);
+        heapFull = true;
+        assertTrue(write(0));
+
+        assertThrows(OutOfMemoryError.class, writer::settle);
+        assertThrows(IOException.class, writer::settle);
     }
 
     /** The first to hear of it may be a reader, and keep it to itself. */

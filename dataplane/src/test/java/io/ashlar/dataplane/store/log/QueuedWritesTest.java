@@ -2,6 +2,7 @@ package io.ashlar.dataplane.store.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.block.Payload;
@@ -36,6 +37,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     private BenchDevice device;
     private long seq;
     private int mostQueued;
+    private boolean broken;
 
     @BeforeEach
     void create() throws IOException {
@@ -85,6 +87,9 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     }
 
     private void land(Queued write) throws IOException {
+        if (broken) {
+            throw new IOException("Input/output error");
+        }
         queued.removeIf(other -> other.at == write.at);
         write.file.write(write.bytes, write.at);
     }
@@ -114,9 +119,9 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     }
 
     /** One batch of writes with so many blocks each, all of them answered. */
-    private void batch(int writes, int blocks) {
+    private void batch(int... lengths) {
         List<List<StoreAnswer>> answers = new ArrayList<>();
-        for (int i = 0; i < writes; i++) {
+        for (int blocks : lengths) {
             int first = random.nextInt(BLOCKS - blocks);
             Payload payload = Samples.payload(++seq, blocks);
             Change change = new Change.Data(Samples.range(first, blocks), payload);
@@ -145,7 +150,10 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         int[] lengths = {1, 8, 16, 16, 16, 17, 32, 32, 100, 256};
         for (int life = 0; life < 4; life++) {
             for (int i = 0; i < 150; i++) {
-                batch(1 + random.nextInt(3), lengths[random.nextInt(lengths.length)]);
+                batch(
+                        random.ints(1 + random.nextInt(3), 0, lengths.length)
+                                .map(n -> lengths[n])
+                                .toArray());
                 if (random.nextInt(20) == 0) {
                     device.sync();
                 }
@@ -157,10 +165,34 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         assertTrue(mostQueued > 2, mostQueued + " at most");
     }
 
+    /** The write of 60 blocks fits the segment, but not behind the padding of the one before. */
+    @Test
+    void paddingPushesNoRecordOverTheEndOfItsSegment() throws IOException {
+        batch(200);
+        batch(200);
+        batch(49, 60);
+        batch(16, 16);
+        landAll(Device.LOG);
+
+        assertEquals(6, startAgain().last().seq());
+        checkAll();
+    }
+
+    @Test
+    void anIdleDeviceLearnsThatAWriteWasLost() {
+        batch(16, 16);
+        broken = true;
+
+        device.pass(1);
+
+        assertInstanceOf(
+                StoreAnswer.Failed.class, device.settle(Samples.M1, new StoreRequest.ListCuts()));
+    }
+
     @Test
     void aWriteThatFailsBehindAKillMakesMirrorsSuspect() throws IOException {
-        batch(2, 16);
-        batch(1, 16);
+        batch(16, 16);
+        batch(16);
         queued.removeLast();
         landAll(Device.LOG);
 
@@ -172,7 +204,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
     @Test
     void itsLossIsHeldAgainstThemOnce() throws IOException {
-        batch(4, 16);
+        batch(16, 16, 16, 16);
         queued.clear();
         assertTrue(startAgain().standing().suspect());
         device.settle(Samples.M1, new StoreRequest.Persist(Standing.NEW));
