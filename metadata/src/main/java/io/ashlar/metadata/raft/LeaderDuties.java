@@ -140,6 +140,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             tables = Optional.of(live);
         }
         server = Optional.of(running);
+        member().ifPresent(RatisTimers::stopPollingCommits);
         ticker.execute(this::lookUntilClosed);
     }
 

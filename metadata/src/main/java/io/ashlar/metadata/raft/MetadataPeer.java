@@ -77,7 +77,7 @@ public final class MetadataPeer implements AutoCloseable {
             RaftServer server = build(config, directory, machine, duties.streams());
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
-            PauseMonitor.stop(server);
+            RatisTimers.stopPauseMonitor(server);
             Runnable begin = () -> duties.start(server, machine.tables());
             if (!directory.wasEmpty()) {
                 begin.run();
