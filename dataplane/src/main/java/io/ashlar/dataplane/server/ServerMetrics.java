@@ -9,6 +9,7 @@ import io.ashlar.dataplane.shard.PeerReading;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.shard.ShardReading;
 import io.ashlar.metadata.model.ServerReport;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,9 @@ import java.util.function.Supplier;
  */
 final class ServerMetrics {
 
-    private final List<Shard> shards;
+    private static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private final LoopSurvey<ShardReading> loops;
     private final Metrics metrics;
     private final Supplier<Map<String, ClientTotals>> clients;
     private final VolumeRates rates = new VolumeRates();
@@ -37,7 +40,15 @@ final class ServerMetrics {
             Metrics metrics, List<Shard> shards, Supplier<Map<String, ClientTotals>> clients) {
         this.clients = clients;
         this.metrics = metrics;
-        this.shards = shards;
+        this.loops =
+                new LoopSurvey<>(
+                        () ->
+                                shards.stream()
+                                        .map(shard ->
+                                                CompletableFuture.supplyAsync(
+                                                        shard::reading, shard.loop()))
+                                        .toList(),
+                        PATIENCE);
         this.volumes = new Instances<>(metrics, "volume", VolumeReading.class);
         this.peers = new Instances<>(metrics, "peer", PeerReading.class);
         for (int i = 0; i < shards.size(); i++) {
@@ -66,18 +77,19 @@ final class ServerMetrics {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
     }
 
-    /** Reads all anew. */
+    /** Reads all anew. While a loop does not answer, the server counts as busy. */
     void look() {
         devices.forEach(DeviceWatch::look);
+        loops.read().ifPresentOrElse(this::show, () -> busy = true);
+    }
+
+    private void show(List<ShardReading> readings) {
         Map<String, VolumeReading> coordinated = new HashMap<>();
         Map<String, PeerReading> needed = new HashMap<>();
         boolean loopsWork = false;
         long requestsBefore = requests;
         requests = 0;
-        for (Shard shard : shards) {
-            CompletableFuture<ShardReading> reading = new CompletableFuture<>();
-            shard.execute(() -> reading.complete(shard.reading()));
-            ShardReading now = reading.join();
+        for (ShardReading now : readings) {
             loopsWork |= now.busy();
             requests += now.requests();
             coordinated.putAll(now.volumes());

@@ -226,11 +226,11 @@ public final class StorageServer implements AutoCloseable {
         chores.every(DROP_UNPLACED, "drop", upkeep::dropUnplaced);
         chores.polled(
                 REPORT_DEVICES, upkeep::hasFailedDevice, "devices", upkeep::reportFailedDevices);
-        chores.every(READ_METRICS, "metrics", shown::look);
-        chores.every( // apart from that look, which waits for a loop that hangs
+        chores.every(
                 READ_METRICS,
-                "waker",
+                "metrics",
                 () -> {
+                    shown.look();
                     chores.poll();
                     pace.look();
                 });
