@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.net;
 
+import io.ashlar.common.time.Grid;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 final class Heartbeat {
 
     /** What a beat does. */
-    interface Pulse {
+    interface Listener {
 
         /** Sends a sign of life. */
         void beat();
@@ -24,7 +25,7 @@ final class Heartbeat {
     }
 
     private final LinkPace pace;
-    private final Pulse pulse;
+    private final Listener listener;
     private Optional<EventLoop> loop = Optional.empty();
     private Optional<ScheduledFuture<?>> next = Optional.empty();
 
@@ -34,9 +35,9 @@ final class Heartbeat {
      * @param suffered silence of the peer
      * @param asks whether the peer answers this side's signs of life
      */
-    Heartbeat(Duration suffered, boolean asks, Pulse pulse) {
+    Heartbeat(Duration suffered, boolean asks, Listener listener) {
         this.pace = new LinkPace(suffered, asks, System.nanoTime());
-        this.pulse = pulse;
+        this.listener = listener;
     }
 
     void start(EventLoop on) {
@@ -63,14 +64,19 @@ final class Heartbeat {
         boolean tooLong = pace.tooLong(now);
         schedule();
         if (tooLong) {
-            pulse.silent(Duration.ofNanos(now - pace.heardAt()));
+            listener.silent(Duration.ofNanos(now - pace.heardAt()));
         } else {
-            pulse.beat();
+            listener.beat();
         }
     }
 
     private void schedule() {
-        next = loop.map(on -> on.schedule(this::beat, pace.pauseNanos(), TimeUnit.NANOSECONDS));
+        next =
+                loop.map(on ->
+                        on.schedule(
+                                this::beat,
+                                Grid.pauseNanos(pace.pauseNanos()),
+                                TimeUnit.NANOSECONDS));
     }
 
     void stop() {

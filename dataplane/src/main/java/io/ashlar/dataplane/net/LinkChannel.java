@@ -345,7 +345,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /** What this side does at a beat. */
-    private final class Signs implements Heartbeat.Pulse {
+    private final class Signs implements Heartbeat.Listener {
 
         @Override
         public void beat() {
