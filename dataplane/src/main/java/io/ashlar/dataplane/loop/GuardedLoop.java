@@ -24,8 +24,11 @@ import org.slf4j.LoggerFactory;
 public final class GuardedLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLoop.class);
 
-    /** Between the guard's looks: a call that blocks holds the loop up for two at most. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Between the guard's looks. */
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(17);
+
+    /** A call that has taken so long blocks. It holds the loop up for one look more at most. */
+    private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** Tasks keep sockets waiting no longer. */
     private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -37,6 +40,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
 
     private final Semaphore handedBack = new Semaphore(0);
     private final Thread guard = new FastThreadLocalThread(this::watch);
+    private volatile long departedAt;
     private volatile boolean guardSleeps;
     private volatile boolean wantedBack;
     private volatile boolean ended;
@@ -99,6 +103,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
             return;
         }
         borrower = null;
+        departedAt = System.nanoTime();
         long trip = trips.incrementAndGet();
         if (guardSleeps) {
             guardSleeps = false;
@@ -118,15 +123,19 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
 
     private void watch() {
         while (!ended) {
-            long seen = trips.get();
-            long since = System.nanoTime();
-            LockSupport.parkNanos(this, LOOK_NANOS);
-            if (!isAway(seen)) {
-                sleepWhile(seen);
-            } else if (System.nanoTime() - since >= LOOK_NANOS
-                    && trips.compareAndSet(seen, RELIEVED)) {
-                standIn(seen);
-            }
+            look();
+        }
+    }
+
+    private void look() {
+        long before = trips.get();
+        LockSupport.parkNanos(this, LOOK_NANOS);
+        long seen = trips.get();
+        if (!isAway(seen)) {
+            sleepWhile(before);
+        } else if (System.nanoTime() - departedAt >= BLOCKED_NANOS
+                && trips.compareAndSet(seen, RELIEVED)) {
+            standIn(seen);
         }
     }
 
