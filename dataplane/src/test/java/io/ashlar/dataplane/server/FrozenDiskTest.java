@@ -11,18 +11,22 @@ import java.io.Closeable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real file system hangs under a coordinator whose one event loop has been writing to it. */
 @Timeout(180)
 final class FrozenDiskTest {
     private static final String AT = "server-1";
-    private static final int BLOCKS = 2048;
+    private static final int VOLUME_BYTES = 8 << 20;
+    private static final int WRITES = 2048;
 
-    @Test
-    void onlyItsMirrorLeavesAndComesBack(@TempDir Path directory) throws Exception {
+    /** The longer writes are a stream, which is queued past the page cache. */
+    @ParameterizedTest
+    @ValueSource(ints = {Blocks.SIZE, 128 << 10})
+    void onlyItsMirrorLeavesAndComesBack(int bytes, @TempDir Path directory) throws Exception {
         try (LoopDisk disk =
                         new LoopDisk(
                                 directory.resolve("image"),
@@ -30,11 +34,12 @@ final class FrozenDiskTest {
                                 2L << 30,
                                 directory.resolve(AT));
                 TestCluster cluster = new TestCluster(directory)) {
-            cluster.createVolume("db", BLOCKS * Blocks.SIZE);
+            cluster.createVolume("db", VOLUME_BYTES);
             try (NbdClient client = cluster.connect(AT, "db")) {
-                byte[] block = new byte[Blocks.SIZE];
-                for (long i = 0; i < BLOCKS; i++) {
-                    client.write(i * Blocks.SIZE, block);
+                byte[] block = new byte[bytes];
+                Arrays.fill(block, (byte) 1);
+                for (long i = 0; i < WRITES; i++) {
+                    client.write(i * bytes % VOLUME_BYTES, block);
                 }
                 Await.until("three in sync", 60, () -> cluster.inSync("db") == 3);
                 long epoch = cluster.epoch("db");
@@ -46,13 +51,13 @@ final class FrozenDiskTest {
                             () -> {
                                 client.write(0, block);
                                 client.flush();
-                                assertArrayEquals(block, client.read(0, Blocks.SIZE));
+                                assertArrayEquals(block, client.read(0, bytes));
                             });
                     assertEquals(2, cluster.inSync("db"));
                 }
 
                 Await.until("three in sync again", 60, () -> cluster.inSync("db") == 3);
-                assertArrayEquals(block, client.read(0, Blocks.SIZE));
+                assertArrayEquals(block, client.read(0, bytes));
                 assertEquals(epoch, cluster.epoch("db"));
             }
         }

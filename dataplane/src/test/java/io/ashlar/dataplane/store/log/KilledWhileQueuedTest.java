@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.dataplane.LoopDisk;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
@@ -19,6 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real process that keeps a real disk's queue full is killed: the kernel ends its writes. */
 @Timeout(120)
@@ -33,12 +36,25 @@ final class KilledWhileQueuedTest {
 
     @Test
     void allThatWasAnsweredIsThere(@TempDir Path directory) throws Exception {
+        killAndCheck(directory, 100, 700, 1500);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"xfs", "btrfs"})
+    void onOtherFileSystemsToo(String type, @TempDir Path directory) throws Exception {
+        Path device = directory.resolve("disk");
+        try (LoopDisk _ = new LoopDisk(directory.resolve("image"), type, 2L << 30, device)) {
+            killAndCheck(device, 100, 700);
+        }
+    }
+
+    private static void killAndCheck(Path directory, int... writesOfEachLife) throws Exception {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
             new Asker(store)
                     .done(Samples.M1, new StoreRequest.Create(Samples.label(1, PLACES * BLOCKS)));
         }
-        for (int writes : new int[] {100, 700, 1500}) {
+        for (int writes : writesOfEachLife) {
             long answered = killAfter(writes, directory);
             try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
                 StoredMirror found = store.recovered().getFirst();

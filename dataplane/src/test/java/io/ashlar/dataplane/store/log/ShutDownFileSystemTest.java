@@ -77,6 +77,21 @@ class ShutDownFileSystemTest {
         }
     }
 
+    @Test
+    void aQueuedWriteIsRefusedAfterwards() throws Throwable {
+        mountOne("ext4");
+        DeviceFormat.format(disk, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
+        try (LogStore store = LogStore.open(disk, Samples.CLUSTER)) {
+            Asker asker = new Asker(store);
+            store.expectReads(Samples.M1, false);
+            asker.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            asker.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 64)));
+            shutDown();
+            asker.failed(Samples.M1, Samples.write(1, 2, 0, Samples.payload(2, 64)));
+            assertTrue(store.failure().isPresent());
+        }
+    }
+
     /** A container's mounts are new at each start, and the page cache is the machine's. */
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs", "btrfs"})
