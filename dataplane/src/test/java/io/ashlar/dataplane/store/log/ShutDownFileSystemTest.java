@@ -50,6 +50,12 @@ class ShutDownFileSystemTest {
         mounted = Optional.of(new LoopDisk(directory.resolve("image"), type, 320 << 20, disk));
     }
 
+    private LogStore newDeviceOnExt4() throws IOException {
+        mountOne("ext4");
+        DeviceFormat.format(disk, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
+        return LogStore.open(disk, Samples.CLUSTER);
+    }
+
     @AfterEach
     void unmount() throws IOException {
         if (mounted.isPresent()) {
@@ -59,9 +65,7 @@ class ShutDownFileSystemTest {
 
     @Test
     void makesTheMirrorsSuspect() throws Throwable {
-        mountOne("ext4");
-        DeviceFormat.format(disk, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
-        try (LogStore store = LogStore.open(disk, Samples.CLUSTER)) {
+        try (LogStore store = newDeviceOnExt4()) {
             Asker asker = new Asker(store);
             asker.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
             asker.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
@@ -79,9 +83,7 @@ class ShutDownFileSystemTest {
 
     @Test
     void aQueuedWriteIsRefusedAfterwards() throws Throwable {
-        mountOne("ext4");
-        DeviceFormat.format(disk, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("32MiB"));
-        try (LogStore store = LogStore.open(disk, Samples.CLUSTER)) {
+        try (LogStore store = newDeviceOnExt4()) {
             Asker asker = new Asker(store);
             store.expectReads(Samples.M1, false);
             asker.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
