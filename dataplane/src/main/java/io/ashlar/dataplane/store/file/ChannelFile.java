@@ -64,12 +64,16 @@ final class ChannelFile implements DeviceFile {
         if (directWriter.isEmpty()) {
             try {
                 directWriter =
-                        Optional.of(new DirectWriter(new KernelQueue(path), this::writeCached));
+                        Optional.of(
+                                new DirectWriter(
+                                        new KernelQueue(path),
+                                        this::writeCached,
+                                        System::nanoTime));
             } catch (IOException | LinkageError e) {
                 LOG.debug("{} is written through the page cache only: {}", path, Reason.of(e));
             }
         }
-        return directWriter.<WriteBehind>map(Uncached::new).orElse(this::write);
+        return directWriter.<WriteBehind>map(Uncached::new).orElse(WriteBehind.through(this));
     }
 
     private void settle() throws IOException {
@@ -198,13 +202,20 @@ final class ChannelFile implements DeviceFile {
         }
 
         @Override
-        public void write(ByteBuffer source, long at) throws IOException {
+        public boolean write(ByteBuffer source, long at) throws IOException {
             long end = at + source.remaining();
-            if (writer.write(source, at, length)) {
+            boolean queued = writer.write(source, at, length);
+            if (queued) {
                 grown(end);
             } else {
                 ChannelFile.this.write(source, at);
             }
+            return queued;
+        }
+
+        @Override
+        public void settle() throws IOException {
+            writer.settle();
         }
 
         @Override

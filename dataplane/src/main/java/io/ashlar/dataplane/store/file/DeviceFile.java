@@ -15,7 +15,7 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
      * name may be another's.
      */
     default WriteBehind uncached() {
-        return this::write;
+        return WriteBehind.through(this);
     }
 
     /**

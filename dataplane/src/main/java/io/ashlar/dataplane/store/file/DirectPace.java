@@ -17,6 +17,15 @@ final class DirectPace {
     /** So much goes through the cache before the disk is tried again. */
     static final long PAUSE_BYTES = 512L << 20;
 
+    /**
+     * Each pause is longer than the last, up to this. A trial drops pages from the cache, and
+     * getting them back costs more than either way does by itself.
+     */
+    static final long LONGEST_PAUSE_BYTES = 32L << 30;
+
+    private static final int GROWTH = 4;
+
+    private long nextPauseBytes = PAUSE_BYTES;
     private long behindNanos;
     private long pauseBytes;
 
@@ -30,6 +39,7 @@ final class DirectPace {
     /** A write past the cache has held up its writer for so long. */
     void took(long nanos, int bytes) {
         behindNanos = Math.max(0, behindNanos + nanos - WRITE_NANOS - bytes);
+        nextPauseBytes = Math.max(PAUSE_BYTES, nextPauseBytes - (long) GROWTH * bytes);
         if (behindNanos > BEHIND_NANOS) {
             pause();
         }
@@ -38,6 +48,7 @@ final class DirectPace {
     /** The next writes go through the cache. */
     void pause() {
         behindNanos = 0;
-        pauseBytes = PAUSE_BYTES;
+        pauseBytes = nextPauseBytes;
+        nextPauseBytes = Math.min(LONGEST_PAUSE_BYTES, GROWTH * nextPauseBytes);
     }
 }

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ final class DirectWriter implements AutoCloseable {
 
     private final WriteQueue queue;
     private final ByteSink cache;
+    private final LongSupplier clock;
     private final DirectPace pace = new DirectPace();
     private final TreeMap<Long, Write> underWay = new TreeMap<>();
     private final List<Write> failed = new ArrayList<>();
@@ -52,7 +54,8 @@ final class DirectWriter implements AutoCloseable {
     private volatile Span unsettled = Span.NONE;
 
     /** Owns the queue; {@code cache} writes the same file through the page cache. */
-    DirectWriter(WriteQueue queue, ByteSink cache) {
+    DirectWriter(WriteQueue queue, ByteSink cache, LongSupplier clock) {
+        this.clock = clock;
         this.queue = queue;
         this.cache = cache;
     }
@@ -63,7 +66,7 @@ final class DirectWriter implements AutoCloseable {
      * @param length of the file now
      */
     boolean write(ByteBuffer source, long at, long length) throws IOException {
-        return write(source, at, length, System.nanoTime()); // a sync may hold the lock
+        return write(source, at, length, clock.getAsLong()); // a sync may hold the lock
     }
 
     private synchronized boolean write(ByteBuffer source, long at, long length, long start)
@@ -85,7 +88,7 @@ final class DirectWriter implements AutoCloseable {
         underWay.put(at, write);
         source.position(source.limit());
         collect(/* wait= */ false); // one that the kernel refuses has ended by now
-        pace.took(System.nanoTime() - start + waitedNanos, bytes);
+        pace.took(clock.getAsLong() - start + waitedNanos, bytes);
         waitedNanos = 0;
         return true;
     }
@@ -93,10 +96,10 @@ final class DirectWriter implements AutoCloseable {
     /** See {@link WriteBehind#reclaim}. */
     synchronized void reclaim(ByteBuffer memory) throws IOException {
         if (memory.isDirect()) {
-            long start = System.nanoTime();
+            long start = clock.getAsLong();
             long address = addresses(memory).from;
             await(write -> write.memory.overlaps(address, memory.remaining()));
-            waitedNanos += System.nanoTime() - start;
+            waitedNanos += clock.getAsLong() - start;
         }
     }
 

@@ -39,13 +39,8 @@ final class BatchMemory {
 
     /** The same, as soon as the disk reads none. */
     ByteBuffer awaitWhole() throws IOException {
-        awaitDisk();
+        disk.settle();
         return whole();
-    }
-
-    /** Returns when the disk reads none of it. */
-    void awaitDisk() throws IOException {
-        disk.reclaim(memory.duplicate().clear());
     }
 
     /** The window behind the batch that the disk has been given, of so many bytes. */

@@ -253,9 +253,12 @@ final class LogTail {
 
     private void queue() throws IOException {
         int bytes = buffer.position();
-        uncached.write(buffer.flip(), bufferAt);
-        new QueuedMark(number - 1).write(mark);
-        goOnIn(memory.awaitNext(bytes), bytes);
+        if (uncached.write(buffer.flip(), bufferAt)) {
+            new QueuedMark(number - 1).write(mark);
+            goOnIn(memory.awaitNext(bytes), bytes);
+        } else {
+            goOnIn(memory.whole(), bytes);
+        }
     }
 
     /** Through the page cache, which waits for all that was queued. */
@@ -279,7 +282,7 @@ final class LogTail {
 
     /** Returns when the disk has ended all that was queued, and throws if any of it is lost. */
     void awaitQueued() throws IOException {
-        memory.awaitDisk();
+        uncached.settle();
     }
 
     /** Before a sync: sees to it that the next small one finds space that was written before. */

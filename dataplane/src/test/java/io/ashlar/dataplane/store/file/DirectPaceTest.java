@@ -33,9 +33,18 @@ final class DirectPaceTest {
 
     @Test
     void aSlowDiskIsLeftToTheKernelUntilItIsFastAgain() {
-        int direct = direct(10_000, Duration.ofMillis(6));
-        assertTrue(direct > 0 && direct < 500, direct + " of 10,000");
-        direct((int) (DirectPace.PAUSE_BYTES / MIB), Duration.ofMillis(1));
+        int direct = direct(100_000, Duration.ofMillis(6));
+        assertTrue(direct > 0 && direct < 200, direct + " of 100,000");
+        direct((int) (DirectPace.LONGEST_PAUSE_BYTES / MIB), Duration.ofMillis(1));
         assertEquals(1000, direct(1000, Duration.ofMillis(1)));
+    }
+
+    @Test
+    void aDiskThatKeepsUpBetweenItsStallsIsTriedAgainSoon() {
+        int pause = (int) (DirectPace.PAUSE_BYTES / MIB);
+        for (int i = 0; i < 10; i++) {
+            assertEquals(1, direct(1, Duration.ofSeconds(1)));
+            assertEquals(1000, direct(pause + 1000, Duration.ofMillis(1)));
+        }
     }
 }

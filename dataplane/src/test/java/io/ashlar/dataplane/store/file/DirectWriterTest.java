@@ -22,7 +22,9 @@ final class DirectWriterTest implements WriteQueue {
     private final ArrayDeque<Long> queued = new ArrayDeque<>();
     private final Map<Long, Long> outcomes = new HashMap<>();
     private final List<Long> cached = new ArrayList<>();
-    private final DirectWriter writer = new DirectWriter(this, this::cache);
+    private long now;
+    private long diskNanos;
+    private final DirectWriter writer = new DirectWriter(this, this::cache, () -> now);
     private boolean refusesAtOnce;
     private boolean broken;
     private boolean heapFull;
@@ -41,6 +43,7 @@ final class DirectWriterTest implements WriteQueue {
     @Override
     public void collect(boolean wait, Listener listener) {
         if (wait || refusesAtOnce) {
+            now += diskNanos;
             long at = queued.removeLast();
             listener.ended(at, refusesAtOnce ? -1 : outcomes.getOrDefault(at, (long) BYTES));
         }
@@ -103,6 +106,25 @@ final class DirectWriterTest implements WriteQueue {
         writer.reclaim(memory.slice(2 * BYTES - 1, 1));
         assertEquals(List.of(0L), List.copyOf(queued));
         assertTrue(writer.isUnsettled(0, 1));
+    }
+
+    @Test
+    void theWritersWaitForItsMemoryIsHeldAgainstTheDisk() throws IOException {
+        diskNanos = 1_000_000_000;
+        assertTrue(write(0));
+        writer.reclaim(page(0));
+
+        assertTrue(write(1));
+        assertFalse(write(2));
+    }
+
+    @Test
+    void theWaitOfASyncIsNot() throws IOException {
+        diskNanos = 1_000_000_000;
+        assertTrue(write(0));
+        writer.settle();
+
+        assertTrue(write(1) && write(2));
     }
 
     @Test

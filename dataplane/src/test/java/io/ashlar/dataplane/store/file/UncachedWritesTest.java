@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ashlar.common.file.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -150,5 +152,20 @@ final class UncachedWritesTest {
         file.close();
         assertThrows(ClosedChannelException.class, () -> disk.read(ByteBuffer.allocate(1), 0));
         assertThrows(ClosedChannelException.class, () -> uncached.write(fresh(0, MOST), 0));
+    }
+
+    /** Recent kernels allow direct I/O on tmpfs, too. */
+    @Test
+    void anotherFileSystemGetsNoneQueued() throws IOException {
+        Path memory = Path.of("/dev/shm");
+        assumeTrue(Files.isWritable(memory) && Files.getFileStore(memory).type().equals("tmpfs"));
+        Path elsewhere = Files.createTempDirectory(memory, "ashlar-");
+        try (DirectoryFiles others = DirectoryFiles.hold(elsewhere)) {
+            DeviceFile other = others.create("log");
+            assertFalse(other.uncached().write(fresh(0, MOST), 0));
+            check(other, 0, MOST);
+        } finally {
+            FileTree.delete(elsewhere);
+        }
     }
 }

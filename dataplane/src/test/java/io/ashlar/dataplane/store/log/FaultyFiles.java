@@ -110,7 +110,7 @@ final class FaultyFiles implements DeviceFiles {
 
         @Override
         public WriteBehind uncached() {
-            return fault.uncached(file, this::write);
+            return fault.uncached(file, WriteBehind.through(this));
         }
 
         @Override

@@ -19,8 +19,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device whose disk takes the bytes of a queued write at the last moment, or never. */
 final class QueuedWritesTest implements FaultyFiles.Fault {
@@ -38,6 +41,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     private long seq;
     private int mostQueued;
     private boolean broken;
+    private BooleanSupplier declines = () -> false;
 
     @BeforeEach
     void create() throws IOException {
@@ -68,10 +72,19 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     public WriteBehind uncached(DeviceFile file, WriteBehind through) {
         return new WriteBehind() {
             @Override
-            public void write(ByteBuffer source, long at) {
+            public boolean write(ByteBuffer source, long at) throws IOException {
+                if (declines.getAsBoolean()) {
+                    return through.write(source, at);
+                }
                 assertEquals(0, (at + source.remaining()) % CachePadding.PAGE_BYTES);
                 queued.add(new Queued(file, source.slice(), at));
                 mostQueued = Math.max(mostQueued, queued.size());
+                return true;
+            }
+
+            @Override
+            public void settle() throws IOException {
+                landAll(Device.LOG);
             }
 
             @Override
@@ -145,8 +158,11 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         }
     }
 
-    @Test
-    void batchesOfAnySizeSurviveAKill() throws IOException {
+    /** The cache takes so many of a hundred after all. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void batchesOfAnySizeSurviveAKill(int declined) throws IOException {
+        declines = () -> random.nextInt(100) < declined;
         int[] lengths = {1, 8, 16, 16, 16, 17, 32, 32, 100, 256};
         for (int life = 0; life < 4; life++) {
             for (int i = 0; i < 150; i++) {
