@@ -71,12 +71,8 @@ final class Heartbeat {
     }
 
     private void schedule() {
-        next =
-                loop.map(on ->
-                        on.schedule(
-                                this::beat,
-                                Grid.pauseNanos(pace.pauseNanos()),
-                                TimeUnit.NANOSECONDS));
+        long pause = pace.reprieved() ? pace.pauseNanos() : Grid.pauseNanos(pace.pauseNanos());
+        next = loop.map(on -> on.schedule(this::beat, pause, TimeUnit.NANOSECONDS));
     }
 
     void stop() {
