@@ -230,9 +230,12 @@ public final class StorageServer implements AutoCloseable {
                 READ_METRICS,
                 "metrics",
                 () -> {
-                    shown.look();
-                    chores.poll();
-                    pace.look();
+                    try {
+                        shown.look();
+                    } finally {
+                        chores.poll();
+                        pace.look();
+                    }
                 });
         ScrubReports reports = new ScrubReports(client, placements);
         Consumer<LogStore> watch =
