@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.retry.RetryPolicy;
@@ -71,11 +70,12 @@ final class CallLimit implements RetryPolicy {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Only the first: the peer that is named may be gone, and be named again and again. */
+    /**
+     * Only the first: the peer that is named may be gone, and be named again and again. Ratis gives
+     * no cause where a peer has answered that it does not lead, or not yet.
+     */
     private static boolean isFirstRedirect(Event event) {
-        return event.getAttemptCount() == 1
-                && event.getCause() instanceof NotLeaderException elsewhere
-                && elsewhere.getSuggestedLeader() != null;
+        return event.getAttemptCount() == 1 && event.getCause() == null;
     }
 
     @Override

@@ -3,10 +3,19 @@ package io.ashlar.metadata.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.ashlar.common.config.HostPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -56,16 +65,60 @@ class CallLimitTest {
         assertEquals(30, pauseAfter(900));
     }
 
+    /** Through Ratis' client: only that shows what it tells its policy. */
     @Test
-    void followsTheFirstRedirectAtOnce() {
-        RaftGroupMemberId asked = RaftGroupMemberId.valueOf(RaftPeerId.valueOf("a"), Group.ID);
-        RaftPeer leader = RaftPeer.newBuilder().setId("b").build();
-        IOException named = new NotLeaderException(asked, leader, List.of(leader));
-        IOException unknown = new NotLeaderException(asked, null, List.of(leader));
-        limit.begin();
-        assertEquals(0, fails(1, named).getSleepTime().toLong(TimeUnit.MILLISECONDS));
-        assertEquals(30, fails(2, named).getSleepTime().toLong(TimeUnit.MILLISECONDS));
-        assertEquals(30, fails(1, unknown).getSleepTime().toLong(TimeUnit.MILLISECONDS));
+    void followsTheFirstRedirectAtOnce() throws IOException {
+        assertEquals(List.of(0L, 30L), pausesOfACallThatIsRedirected(2));
+    }
+
+    private List<Long> pausesOfACallThatIsRedirected(int times) throws IOException {
+        List<Long> pauses = new ArrayList<>();
+        RaftGroup group = Group.of(List.of(new HostPort("a", 1), new HostPort("b", 1)));
+        RaftClientRpc peers =
+                new RaftClientRpc() {
+                    @Override
+                    public RaftClientReply sendRequest(RaftClientRequest request) {
+                        RaftClientReply.Builder reply =
+                                RaftClientReply.newBuilder().setRequest(request);
+                        return pauses.size() < times
+                                ? reply.setException(elsewhere(request.getServerId(), group))
+                                        .build()
+                                : reply.setSuccess().build();
+                    }
+
+                    @Override
+                    public void addRaftPeers(Collection<RaftPeer> more) {}
+
+                    @Override
+                    public void close() {}
+                };
+        RetryPolicy noted =
+                event -> {
+                    RetryPolicy.Action action = limit.handleAttemptFailure(event);
+                    pauses.add(action.getSleepTime().toLong(TimeUnit.MILLISECONDS));
+                    return action;
+                };
+        try (RaftClient client =
+                RaftClient.newBuilder()
+                        .setProperties(Settings.client())
+                        .setRaftGroup(group)
+                        .setClientRpc(peers)
+                        .setRetryPolicy(noted)
+                        .build()) {
+            limit.begin();
+            client.io().sendReadOnly(Message.EMPTY);
+        }
+        return pauses;
+    }
+
+    private static NotLeaderException elsewhere(RaftPeerId asked, RaftGroup group) {
+        RaftPeer other =
+                group.getPeers().stream()
+                        .filter(peer -> !peer.getId().equals(asked))
+                        .findAny()
+                        .orElseThrow();
+        return new NotLeaderException(
+                RaftGroupMemberId.valueOf(asked, Group.ID), other, group.getPeers());
     }
 
     @Test
