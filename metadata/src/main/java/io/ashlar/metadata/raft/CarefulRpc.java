@@ -41,7 +41,13 @@ public final class CarefulRpc implements RpcType {
             @Override
             public LogAppender newLogAppender(
                     RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                return new CarefulSender(server, leader, follower, Calm.BEFORE_REST, tls);
+                return new CarefulSender(
+                        server,
+                        leader,
+                        follower,
+                        Calm.BEFORE_REST,
+                        tls,
+                        FollowerPulses.in(parameters));
             }
 
             @Override

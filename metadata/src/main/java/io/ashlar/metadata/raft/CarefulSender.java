@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -38,6 +39,7 @@ class CarefulSender extends GrpcLogAppender {
 
     private final FollowerPace pace;
     private final Supplier<Optional<SslContext>> tls;
+    private final FollowerPulses pulses;
     private volatile Optional<Pulse> pulse = Optional.empty();
 
     CarefulSender(
@@ -45,10 +47,12 @@ class CarefulSender extends GrpcLogAppender {
             LeaderState leader,
             FollowerInfo follower,
             Duration calmFor,
-            Supplier<Optional<SslContext>> tls) {
+            Supplier<Optional<SslContext>> tls,
+            FollowerPulses pulses) {
         super(server, leader, follower);
         this.pace = new FollowerPace(calmFor, System.nanoTime());
         this.tls = tls;
+        this.pulses = pulses;
     }
 
     /** Ratis asks once before each wait, on the sender's thread. */
@@ -85,16 +89,19 @@ class CarefulSender extends GrpcLogAppender {
                 getLeaderState()
                         .newAppendEntriesRequestProto(
                                 follower, List.of(), getPrevious(follower.getNextIndex()), 0);
-        return Optional.of(
+        String address = follower.getPeer().getAddress();
+        Pulse begun =
                 new Pulse(
-                        follower.getPeer().getAddress(),
+                        address,
                         tls.get(),
                         new Pulse.Beat(
                                 ByteStreams.APPEND,
                                 heartbeat.toByteString(),
                                 StreamedHeartbeats.TAKEN),
                         FollowerPace.RESTING,
-                        new Resting()));
+                        new Resting());
+        pulses.begun(HostPort.parse(address), begun);
+        return Optional.of(begun);
     }
 
     private void endPulse() {

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -82,6 +81,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Schedules schedules = new Schedules();
     private final Reachability reachability = new Reachability();
     private final ServerNews serverNews = new ServerNews();
+    private final FollowerPulses pulses = new FollowerPulses();
     private final PeerLevels levels;
     private final AgendaWatch agenda;
     private final OwnCommands own = new OwnCommands(this::propose);
@@ -114,13 +114,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.streams = new ServerStreams(config.sessionTerm(), this::stir, System.nanoTime());
         this.successor = new Successor(config.id());
         this.agenda = new AgendaWatch(config.id());
-        Inquiry inquiry = new Inquiry(config.tls());
         this.levels =
                 new PeerLevels(
-                        peer ->
-                                peer.equals(config.self().address())
-                                        ? OptionalInt.of(Event.LEVEL)
-                                        : inquiry.level(peer),
+                        new Inquiry(config.tls())::level,
+                        pulses::beating,
                         Thread::startVirtualThread);
         this.ticker =
                 Executors.newSingleThreadExecutor(
@@ -134,13 +131,17 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         return streams;
     }
 
+    /** To be told of the pulses to followers. */
+    FollowerPulses pulses() {
+        return pulses;
+    }
+
     /** Begins to look; the server is running. */
     void start(RaftServer running, LiveTables live) {
         synchronized (this) {
             tables = Optional.of(live);
         }
         server = Optional.of(running);
-        member().ifPresent(RatisTimers::stopPollingCommits);
         ticker.execute(this::lookUntilClosed);
     }
 
@@ -433,12 +434,14 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private Observed observe(TablesView view, long now) {
-        Map<HostPort, String> members = roster().named();
         if (view.tally().level() < Event.LEVEL) { // else the log says that all know it
-            levels.look(List.copyOf(members.keySet()), now);
+            levels.look(others(), now);
         }
         Map<String, Integer> known = new HashMap<>();
-        members.forEach((address, name) -> known.put(name, levels.of(address)));
+        HostPort here = config.self().address();
+        roster().named()
+                .forEach((address, name) ->
+                        known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
         Map<ServerId, ServerReport> reports = reachability.reports(view);
         return new Observed(reports, Reachability.cutOff(view, reports), known);
     }

@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.ServerSocket;
 import java.util.Optional;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
@@ -74,11 +75,15 @@ public final class MetadataPeer implements AutoCloseable {
                 new LogFiles(PeerDirectory.log(config.directory()), disk)
                         .check(directory.mayBeTorn());
             }
-            RaftServer server = build(config, directory, machine, duties.streams());
+            RaftServer server = build(config, directory, machine, duties);
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
             RatisTimers.stopPauseMonitor(server);
-            Runnable begin = () -> duties.start(server, machine.tables());
+            Runnable begin =
+                    () -> {
+                        RatisTimers.stopPollingCommits(server);
+                        duties.start(server, machine.tables());
+                    };
             if (!directory.wasEmpty()) {
                 begin.run();
                 return new MetadataPeer(config, directory, duties, server, Optional.empty());
@@ -114,14 +119,15 @@ public final class MetadataPeer implements AutoCloseable {
             PeerConfig config,
             PeerDirectory directory,
             CatalogStateMachine machine,
-            ServerStreams streams)
+            LeaderDuties duties)
             throws IOException {
-        OwnService service = new OwnService(streams);
+        OwnService service = new OwnService(duties.streams());
+        Parameters parameters = duties.pulses().into(Settings.parameters(config.tls()));
         RaftServer.Builder builder =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))
                         .setProperties(Settings.peer(config))
-                        .setParameters(service.offeredWith(Settings.parameters(config.tls())))
+                        .setParameters(service.offeredWith(parameters))
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {

@@ -1,12 +1,17 @@
 package io.ashlar.metadata.raft;
 
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JvmPauseMonitor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Quiets the threads of Ratis that wake for nothing. No setting does, so this uses reflection. */
 final class RatisTimers {
+    private static final Logger LOG = LoggerFactory.getLogger(RatisTimers.class);
+
     private RatisTimers() {}
 
     /**
@@ -18,12 +23,14 @@ final class RatisTimers {
         ((JvmPauseMonitor) value(server, "pauseMonitor")).stop();
     }
 
-    /** Has a division that has started wait for a {@link CommitSignal}. */
-    static void stopPollingCommits(RaftServer.Division division) {
-        Object updater =
-                ((Supplier<?>) value(value(division, "state"), "stateMachineUpdater")).get();
+    /** Has a server that has joined its group wait for a {@link CommitSignal}. */
+    static void stopPollingCommits(RaftServer server) {
         try {
+            Object state = value(server.getDivision(Group.ID), "state");
+            Object updater = ((Supplier<?>) value(state, "stateMachineUpdater")).get();
             field(updater, "awaitForSignal").set(updater, new CommitSignal());
+        } catch (IOException e) {
+            LOG.debug("{} has given the group up already", server.getId(), e);
         } catch (ReflectiveOperationException e) {
             throw otherVersion(e);
         }

@@ -54,7 +54,12 @@ class NewPeerTest {
                 public LogAppender newLogAppender(
                         RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
                     return new CarefulSender(
-                            server, leader, follower, Calm.BEFORE_REST, Optional::empty) {
+                            server,
+                            leader,
+                            follower,
+                            Calm.BEFORE_REST,
+                            Optional::empty,
+                            new FollowerPulses()) {
                         @Override
                         public SnapshotInfo shouldInstallSnapshot() {
                             throw new OutOfMemoryError("for this test");

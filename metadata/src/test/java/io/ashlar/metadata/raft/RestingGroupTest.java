@@ -68,7 +68,8 @@ final class RestingGroupTest {
                                     leader,
                                     follower,
                                     Duration.ofMillis(300),
-                                    Optional::empty);
+                                    Optional::empty,
+                                    FollowerPulses.in(parameters));
                     SENDERS.put(follower.getId(), sender);
                     return sender;
                 }
@@ -76,6 +77,7 @@ final class RestingGroupTest {
         }
     }
 
+    private final FollowerPulses pulses = new FollowerPulses();
     private final List<RaftServer> peers = new ArrayList<>();
 
     @BeforeEach
@@ -93,7 +95,7 @@ final class RestingGroupTest {
                     RaftServer.newBuilder()
                             .setServerId(Group.peerId(address))
                             .setProperties(settings)
-                            .setParameters(service.offeredWith(new Parameters()))
+                            .setParameters(service.offeredWith(pulses.into(new Parameters())))
                             .setStateMachine(new BaseStateMachine())
                             .setGroup(Group.of(addresses))
                             .build();
@@ -190,5 +192,16 @@ final class RestingGroupTest {
             assertFalse(end.take(wrong.build().toByteString()).get());
         }
         assertFalse(end.take(Message.valueOf("noise").getContent()).get());
+    }
+
+    @Test
+    void aPulseEndsWithTheProcessThatAnsweredIt() throws IOException {
+        LogAppender sender = awaitResting();
+        HostPort address = HostPort.parse(sender.getFollower().getPeer().getAddress());
+        TestGroup.await(() -> pulses.beating(address).isPresent());
+
+        followerOf(sender).close();
+
+        TestGroup.await(() -> pulses.beating(address).isEmpty());
     }
 }
