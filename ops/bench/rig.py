@@ -37,6 +37,13 @@ def cpu_seconds(pids: Iterable[int]) -> float:
     return total / TICKS
 
 
+def host_ticks() -> tuple[int, int]:
+    """Those that a hypervisor has given to others, and all."""
+    fields = pathlib.Path("/proc/stat").read_text().split()
+    ticks = [int(field) for field in fields[1:9]]
+    return ticks[-1], sum(ticks)
+
+
 def resident_mib(pids: Iterable[int]) -> int:
     pages = sum(int(pathlib.Path(f"/proc/{pid}/statm").read_text().split()[1])
                 for pid in pids)
