@@ -12,7 +12,8 @@ public interface Exporter {
     /**
      * Listens on that address alone, until closed.
      *
+     * @param fill returns when JMX has the metrics; called before a scrape is answered
      * @throws IOException if the address cannot be had
      */
-    Export serve(InetSocketAddress address) throws IOException;
+    Export serve(InetSocketAddress address, Runnable fill) throws IOException;
 }

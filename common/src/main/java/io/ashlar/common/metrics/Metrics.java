@@ -31,15 +31,20 @@ public final class Metrics implements AutoCloseable {
     /** Made by the export: the first use of JMX takes a quarter of a second. */
     private Optional<JmxReporter> reporter = Optional.empty();
 
+    private boolean closed;
+
     /** Makes a registry that is not exported until {@link #export()}. */
     public Metrics() {}
 
-    /** Begins the export through the platform's MBean server. */
+    /** Begins the export through the platform's MBean server, unless it has begun or ended. */
     public void export() {
         exportTo(ManagementFactory.getPlatformMBeanServer()); // without the lock: it may take long
     }
 
     private synchronized void exportTo(MBeanServer server) {
+        if (closed || reporter.isPresent()) {
+            return;
+        }
         JmxReporter meters =
                 JmxReporter.forRegistry(registry).registerWith(server).inDomain(DOMAIN).build();
         reporter = Optional.of(meters);
@@ -109,6 +114,7 @@ public final class Metrics implements AutoCloseable {
     /** Ends the export. */
     @Override
     public synchronized void close() {
+        closed = true;
         if (reporter.isPresent()) {
             reporter.get().close();
             shown.keySet().forEach(this::unregister);

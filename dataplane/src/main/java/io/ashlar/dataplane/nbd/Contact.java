@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.nbd;
 
+import io.ashlar.common.time.Durations;
 import io.ashlar.dataplane.loop.Hangup;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -46,7 +47,7 @@ final class Contact {
 
     /** How often to look. */
     static Duration interval(Duration silence) {
-        return silence.dividedBy(2L * (LOOKS + 1));
+        return Durations.times(silence, 1, 2L * (LOOKS + 1));
     }
 
     /** Whether the client has closed the connection, behind whatever it had sent before. */

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.net;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.time.Durations;
 import io.ashlar.dataplane.loop.Buffers;
 import io.ashlar.dataplane.net.wire.BodyReader;
 import io.ashlar.dataplane.net.wire.FrameHeader;
@@ -90,7 +91,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
 
     /** The side that answers is the more patient one: it is the other that finds another way. */
     private Duration patience(LinkConfig config) {
-        return called.isPresent() ? config.silence() : config.silence().multipliedBy(2);
+        return called.isPresent() ? config.silence() : Durations.times(config.silence(), 2, 1);
     }
 
     @Override
@@ -122,7 +123,8 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
             reader.read(in, this);
             if (moving && in.isReadable()) {
                 throw new StorageException(
-                        ErrorCode.INVALID, "more than a hello before the welcome");
+                        ErrorCode.INVALID,
+                        "the caller did not wait for the welcome; it may have given up");
             }
         } catch (StorageException e) {
             refuse(e);

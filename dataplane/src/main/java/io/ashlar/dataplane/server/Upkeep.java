@@ -4,6 +4,7 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.time.Durations;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.dataplane.store.log.LogStore;
@@ -149,7 +150,8 @@ final class Upkeep {
                     .filter(placed -> placed.knownMirrors().any())
                     .ifPresent(placed -> {
                         Duration pause =
-                                LIST_PLACED.plus(PER_MIRROR.multipliedBy(placed.mirrors().size()));
+                                LIST_PLACED.plus(
+                                        Durations.times(PER_MIRROR, placed.mirrors().size(), 1));
                         nextList = System.nanoTime() + pause.toNanos();
                         devicesListed = open;
                     });

@@ -97,6 +97,11 @@ public final class RaftMetadataClient implements MetadataClient {
                 DEFAULT_LIMIT);
     }
 
+    /** Loads the transport's native code ahead of its first use, so that a server starts sooner. */
+    public static void link() {
+        var _ = ByteStreams.channel("localhost:1", Optional.empty()); // a builder connects nowhere
+    }
+
     @Override
     public Answer submit(Command command) {
         limit.begin();

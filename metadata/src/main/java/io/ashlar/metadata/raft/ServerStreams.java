@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.common.time.Durations;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerRow;
 import java.time.Duration;
@@ -38,9 +39,9 @@ final class ServerStreams {
      * @param ended called when a stream has
      */
     ServerStreams(Duration term, Runnable ended, long now) {
-        this.rest = Collections.min(List.of(term.multipliedBy(2).dividedBy(5), LONGEST_REST));
+        this.rest = Collections.min(List.of(Durations.times(term, 2, 5), LONGEST_REST));
         this.ended = ended;
-        this.sinceWaking = new Calm(Calm.BEFORE_REST.dividedBy(2), now);
+        this.sinceWaking = new Calm(Durations.times(Calm.BEFORE_REST, 1, 2), now);
     }
 
     /**

@@ -5,11 +5,13 @@ import io.ashlar.common.metrics.Exporter;
 import io.prometheus.jmx.JmxCollector;
 import io.prometheus.metrics.exporter.httpserver.HTTPServer;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import javax.management.MalformedObjectNameException;
 
 /** Answers {@code GET /metrics} with what {@code exporter.yaml} makes of the process's MBeans. */
@@ -17,20 +19,20 @@ public final class PrometheusExporter implements Exporter {
 
     private static final String RULES = "exporter.yaml";
 
-    private final PrometheusRegistry registry = new PrometheusRegistry();
+    private Optional<PrometheusRegistry> collectors = Optional.empty();
 
-    /** Starts JMX and reads the rules, which takes most of the time. */
-    public PrometheusExporter() {
-        try (InputStream rules = PrometheusExporter.class.getResourceAsStream(RULES)) {
-            new JmxCollector(Objects.requireNonNull(rules, RULES)).register(registry);
-        } catch (IOException | MalformedObjectNameException e) {
-            throw new IllegalStateException(RULES, e);
-        }
-        JvmMetrics.builder().register(registry);
-    }
+    /** For {@link java.util.ServiceLoader}. */
+    public PrometheusExporter() {}
 
     @Override
-    public Export serve(InetSocketAddress address) throws IOException {
+    public Export serve(InetSocketAddress address, Runnable fill) throws IOException {
+        PrometheusRegistry registry = new PrometheusRegistry();
+        MultiCollector all =
+                () -> {
+                    fill.run();
+                    return collectors().scrape();
+                };
+        registry.register(all);
         HTTPServer server =
                 HTTPServer.builder()
                         .inetAddress(address.getAddress())
@@ -38,5 +40,20 @@ public final class PrometheusExporter implements Exporter {
                         .registry(registry)
                         .buildAndStart();
         return server::close;
+    }
+
+    /** Made for the first scrape: reading the rules would delay a daemon's start. */
+    private synchronized PrometheusRegistry collectors() {
+        if (collectors.isEmpty()) {
+            PrometheusRegistry made = new PrometheusRegistry();
+            try (InputStream rules = PrometheusExporter.class.getResourceAsStream(RULES)) {
+                new JmxCollector(Objects.requireNonNull(rules, RULES)).register(made);
+            } catch (IOException | MalformedObjectNameException e) {
+                throw new IllegalStateException(RULES, e);
+            }
+            JvmMetrics.builder().register(made);
+            collectors = Optional.of(made);
+        }
+        return collectors.get();
     }
 }

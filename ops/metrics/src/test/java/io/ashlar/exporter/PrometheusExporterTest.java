@@ -46,7 +46,6 @@ class PrometheusExporterTest {
     @BeforeEach
     void count() {
         latency.took(300_000);
-        metrics.export();
     }
 
     @AfterEach
@@ -65,7 +64,7 @@ class PrometheusExporterTest {
     }
 
     private List<String> scrape() throws Exception {
-        try (AutoCloseable exporter = new PrometheusExporter().serve(address);
+        try (AutoCloseable exporter = new PrometheusExporter().serve(address, metrics::export);
                 HttpClient client = HttpClient.newHttpClient()) {
             URI uri = URI.create("http://127.0.0.1:" + address.getPort() + "/metrics");
             HttpResponse<String> answer =
@@ -130,7 +129,9 @@ class PrometheusExporterTest {
     void anAddressInUseIsSaidSo() throws Exception {
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(address);
-            assertThrows(IOException.class, () -> new PrometheusExporter().serve(address));
+            assertThrows(
+                    IOException.class,
+                    () -> new PrometheusExporter().serve(address, metrics::export));
         }
     }
 }

@@ -3,10 +3,12 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
+import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.NbdDevice;
@@ -67,9 +69,7 @@ public final class Ashlar {
         try {
             CommandLine ashlar =
                     commandLine(
-                            (group, tls) ->
-                                    new RaftMetadataClient(
-                                            group, RaftMetadataClient.DEFAULT_LIMIT, tls),
+                            Ashlar::connect,
                             environment(),
                             new PrintWriter(output, true, StandardCharsets.UTF_8),
                             err,
@@ -93,6 +93,10 @@ public final class Ashlar {
             e.printStackTrace(err);
             System.exit(ExitCode.SOFTWARE);
         }
+    }
+
+    static MetadataClient connect(List<HostPort> group, Optional<TlsFiles> tls) {
+        return new RaftMetadataClient(group, RaftMetadataClient.DEFAULT_LIMIT, tls);
     }
 
     /** The environment variables, and where they are silent what this machine's file says. */

@@ -33,6 +33,7 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar metadata}: the daemon of one metadata peer, and changes of the group. */
 @Command(
         name = "metadata",
+        addMethodSubcommands = false,
         description =
                 "Runs a peer of the metadata group; the others change the group, or save and"
                         + " rebuild its tables.")
@@ -81,7 +82,8 @@ final class MetadataCommand implements Runnable {
         Daemon.serve(
                 "metadata peer " + config.id() + " on " + process.address(),
                 readyFile,
-                scraped.around(process));
+                scraped.around(process, process::exportMetrics),
+                process::exportMetrics);
     }
 
     private PeerConfig config() {

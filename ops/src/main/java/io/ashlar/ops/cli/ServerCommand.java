@@ -37,7 +37,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar server}: the daemon, and the list of all servers. */
-@Command(name = "server", description = "Runs a storage server; 'server list' shows them all.")
+@Command(
+        name = "server",
+        addMethodSubcommands = false,
+        description = "Runs a storage server; 'server list' shows them all.")
 final class ServerCommand implements Runnable {
 
     private final Session session;
@@ -181,12 +184,11 @@ final class ServerCommand implements Runnable {
         HangupSignal.reads(config.security().reloadables());
         Scraped scraped = new Scraped(metrics);
         ServerProcess process = ServerProcess.start(config, session.group());
-        Runnable whenReady = scraped.exportInTime(process::exportMetrics);
         Daemon.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
-                scraped.around(process),
-                whenReady);
+                scraped.around(process, process::exportMetrics),
+                process::exportMetrics);
     }
 
     private ServerConfig config() {

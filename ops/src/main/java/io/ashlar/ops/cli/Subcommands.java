@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
 
 /** The commands below {@code ashlar}. Describing them all to picocli takes a third of a second. */
 final class Subcommands {
@@ -15,6 +17,9 @@ final class Subcommands {
 
     /** Commands that look at the others. */
     private static final Set<String> NEED_ALL = Set.of("config", "completion", "train");
+
+    /** A daemon's options that have a value. */
+    private static final Pattern VALUED = Pattern.compile("--(?!help|version)[a-z]");
 
     private Subcommands() {}
 
@@ -28,7 +33,7 @@ final class Subcommands {
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
-        all.put("server", () -> new ServerCommand(session));
+        all.put("server", () -> daemon(new ServerCommand(session), arguments));
         all.put("status", () -> new StatusCommand(session));
         all.put("explain", () -> new ExplainCommand(session));
         all.put("doctor", () -> new DoctorCommand(session));
@@ -38,9 +43,9 @@ final class Subcommands {
         all.put("csi", () -> new CsiCommand(session));
         all.put("device", () -> new DeviceCommands(session));
         all.put("settings", () -> new SettingsCommand(session));
-        all.put("metadata", () -> new MetadataCommand(session));
+        all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
         all.put("dev", () -> new DevCommand(session, out));
-        all.put("train", () -> new TrainCommand(session));
+        all.put("train", () -> new TrainCommand(session, err));
         all.put("config", () -> new ConfigCommands(session));
         all.put("completion", () -> new CompletionCommand(session));
 
@@ -54,11 +59,37 @@ final class Subcommands {
                 .orElseGet(() -> all.values().stream().map(Supplier::get).toList());
     }
 
+    /** One that is about to run starts sooner without the commands below it. */
+    private static CommandLine daemon(Object command, String[] arguments) {
+        CommandLine daemon = new CommandLine(command);
+        boolean runs =
+                firstWord(arguments).equals(Optional.of(daemon.getCommandName()))
+                        && onlyValuesFrom(firstWordAt(arguments) + 1, arguments);
+        if (!runs) {
+            daemon.getCommandSpec().addMethodSubcommands();
+        }
+        return daemon;
+    }
+
+    /** Whether there are options with their values, and nothing else. */
+    private static boolean onlyValuesFrom(int first, String[] arguments) {
+        int at = first;
+        while (at < arguments.length && VALUED.matcher(arguments[at]).lookingAt()) {
+            at += arguments[at].contains("=") ? 1 : 2;
+        }
+        return at == arguments.length && at > first;
+    }
+
     private static Optional<String> firstWord(String[] arguments) {
+        int at = firstWordAt(arguments);
+        return at < arguments.length ? Optional.of(arguments[at]) : Optional.empty();
+    }
+
+    private static int firstWordAt(String[] arguments) {
         int at = 0;
         while (at < arguments.length && COMMON.contains(arguments[at])) {
             at += 2;
         }
-        return at < arguments.length ? Optional.of(arguments[at]) : Optional.empty();
+        return at;
     }
 }

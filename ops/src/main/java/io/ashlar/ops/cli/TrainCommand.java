@@ -5,8 +5,6 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.metrics.Exporter;
-import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.CreateVolume;
 import io.ashlar.metadata.api.Query;
@@ -15,17 +13,13 @@ import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.attach.PlainClient;
 import io.ashlar.ops.daemon.EmbeddedCluster;
-import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.VolumeReport;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
@@ -51,8 +45,10 @@ final class TrainCommand implements Runnable {
     private static final int BLOCKS = 256;
 
     private final Session session;
+    private final PrintWriter err;
 
-    TrainCommand(Session session) {
+    TrainCommand(Session session, PrintWriter err) {
+        this.err = err;
         this.session = session;
     }
 
@@ -73,29 +69,15 @@ final class TrainCommand implements Runnable {
                 session.print(
                         VolumeReport.of(ask(new ShowVolume(VOLUME), Answer.Volume.class).view()));
                 serve(cluster);
-                exportMetrics();
                 session.print(StatusReport.of(ask(new ShowStatus(), Answer.Status.class)));
+                new Rehearsal(directory, cluster.group(), cluster.group().getLast().port() + 1, err)
+                        .run();
             } finally {
                 FileTree.delete(directory);
             }
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot use a temporary directory: " + Reason.of(e), e);
-        }
-    }
-
-    /** As a daemon with {@code --metrics}. */
-    private static void exportMetrics() {
-        HangupSignal.reads(List.of());
-        try (Metrics metrics = new Metrics()) {
-            metrics.registry().timer("train.timer");
-            metrics.registry().counter("train.counter");
-            metrics.export();
-            for (Exporter exporter : ServiceLoader.load(Exporter.class)) {
-                exporter.serve(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).close();
-            }
-        } catch (IOException e) {
-            LOG.info("without the exporter: {}", Reason.of(e));
         }
     }
 

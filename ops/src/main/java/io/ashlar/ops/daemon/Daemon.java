@@ -21,7 +21,7 @@ public final class Daemon {
 
     /**
      * Announces that {@code part} serves, and returns when the process has been told to end
-     * (SIGTERM, SIGINT) and the part is closed.
+     * (SIGTERM, SIGINT), or the thread is interrupted, and the part is closed.
      *
      * @param name of the part, for the log
      * @param readyFile written, with the process id, when the part serves
@@ -35,19 +35,26 @@ public final class Daemon {
     public static void serve(
             String name, Optional<Path> readyFile, AutoCloseable part, Runnable afterwards) {
         CountDownLatch closed = new CountDownLatch(1);
-        Thread closing = new Thread(() -> close(name, part, closed), "shutdown");
-        Runtime.getRuntime().addShutdownHook(closing);
+        Runnable closing = () -> close(name, part, closed);
+        Thread hook = new Thread(closing, "shutdown");
+        Runtime.getRuntime().addShutdownHook(hook);
         try {
             readyFile.ifPresent(Daemon::announce);
             ServiceManager.ready();
         } catch (StorageException e) {
-            Runtime.getRuntime().removeShutdownHook(closing);
-            close(name, part, closed);
+            Runtime.getRuntime().removeShutdownHook(hook);
+            closing.run();
             throw e;
         }
         LOG.info("{} serves", name);
         afterwards.run();
-        await(closed);
+        try {
+            closed.await();
+        } catch (InterruptedException e) {
+            Runtime.getRuntime().removeShutdownHook(hook);
+            closing.run();
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static void announce(Path file) {
@@ -70,14 +77,6 @@ public final class Daemon {
             LOG.error("{} did not end cleanly", name, e);
         } finally {
             closed.countDown();
-        }
-    }
-
-    private static void await(CountDownLatch closed) {
-        try {
-            closed.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

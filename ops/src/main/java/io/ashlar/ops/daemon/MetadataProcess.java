@@ -28,9 +28,12 @@ public final class MetadataProcess implements AutoCloseable {
     public static MetadataProcess start(PeerConfig config) {
         Metrics metrics = new Metrics();
         SharedRegistries.into(metrics);
-        MetadataProcess process = new MetadataProcess(metrics, MetadataPeer.start(config));
+        return new MetadataProcess(metrics, MetadataPeer.start(config));
+    }
+
+    /** Exports the metrics through JMX. */
+    public void exportMetrics() {
         metrics.export();
-        return process;
     }
 
     /** Where it listens. */

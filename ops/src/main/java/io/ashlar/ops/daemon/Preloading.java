@@ -2,11 +2,9 @@ package io.ashlar.ops.daemon;
 
 import io.ashlar.dataplane.server.StorageServer;
 import io.ashlar.metadata.raft.MetadataPeer;
+import io.ashlar.metadata.raft.RaftMetadataClient;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 import javax.management.MBeanServer;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
@@ -22,26 +20,21 @@ public final class Preloading {
 
     /** Returns at once. What fails here fails again, and is told, where it is needed. */
     public static void begin() {
-        switch (System.getProperty(ROLE, "")) {
+        begin(System.getProperty(ROLE, ""));
+    }
+
+    /** The same for the daemon of that name. */
+    public static void begin(String role) {
+        switch (role) {
             case "metadata" -> {
                 Thread loading = beside(Preloading::peer);
                 // One that is refused at once would leave half of RocksDB in the temporary
                 // directory.
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> await(loading)));
             }
-            case "server" -> beside(StorageServer::link);
+            case "server" -> beside(Preloading::server);
             default -> {}
         }
-    }
-
-    /** The same for something that is made; the result waits for it. */
-    static <T> Supplier<T> ahead(Supplier<T> making) {
-        AtomicReference<Optional<T>> made = new AtomicReference<>(Optional.empty());
-        Thread loading = beside(() -> made.set(Optional.of(making.get())));
-        return () -> {
-            await(loading);
-            return made.get().orElseGet(making);
-        };
     }
 
     /**
@@ -61,6 +54,12 @@ public final class Preloading {
                     awaitLog();
                     loading.run();
                 });
+    }
+
+    /** In the order in which they are needed. */
+    private static void server() {
+        RaftMetadataClient.link();
+        StorageServer.link();
     }
 
     /** Ratis needs JMX to start. */

@@ -8,63 +8,49 @@ import io.ashlar.common.metrics.Exporter;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.ServiceLoader;
-import java.util.function.Supplier;
 import javax.management.MBeanServerFactory;
 
 /** Who reads a daemon's metrics: Prometheus at an address, an agent, or nobody so far. */
 public final class Scraped {
     private final Optional<HostPort> address;
-    private final boolean watched;
-    private final Supplier<Optional<Exporter>> exporter;
 
-    /** Loads what they need beside the daemon's start; nothing listens yet. */
+    /** An agent has started JMX already. */
+    private final boolean watched = !MBeanServerFactory.findMBeanServer(null).isEmpty();
+
+    /** Before the daemon starts; nothing listens yet. */
     public Scraped(Optional<HostPort> address) {
         this.address = address;
-        // An agent has started JMX already.
-        this.watched = address.isPresent() || !MBeanServerFactory.findMBeanServer(null).isEmpty();
-        this.exporter =
-                address.isPresent()
-                        ? Preloading.ahead(() -> ServiceLoader.load(Exporter.class).findFirst())
-                        : Optional::empty;
-    }
-
-    /**
-     * Fills JMX now if anybody watches. Whoever attaches later takes longer than that.
-     *
-     * @return what is left to do when the daemon is ready
-     */
-    public Runnable exportInTime(Runnable export) {
-        if (!watched) {
-            return export;
-        }
-        export.run();
-        return () -> {};
     }
 
     /**
      * Answers scrapes as long as the part runs, if an address is given; else nothing listens.
      *
+     * @param export fills JMX, however often it is run: now for an agent, else for a scrape
      * @throws StorageException if the address cannot be had; the part is closed
      */
-    public AutoCloseable around(AutoCloseable part) {
+    public AutoCloseable around(AutoCloseable part, Runnable export) {
+        if (watched) {
+            export.run();
+        }
         if (address.isEmpty()) {
             return part;
         }
-        Export export = open(address.get(), part);
+        Export scrapes = open(address.get(), part, export);
         return () -> {
-            export.close();
+            scrapes.close();
             part.close();
         };
     }
 
-    private Export open(HostPort address, AutoCloseable part) {
+    private static Export open(HostPort address, AutoCloseable part, Runnable export) {
         try {
-            return exporter.get()
+            return ServiceLoader.load(Exporter.class)
+                    .findFirst()
                     .orElseThrow(() ->
                             new StorageException(
                                     ErrorCode.NOT_FOUND,
                                     "--metrics needs ashlar-exporter.jar beside the other jars"))
-                    .serve(address.resolve());
+                    .serve(address.resolve(), export);
         } catch (IOException e) {
             throw closing(
                     part,

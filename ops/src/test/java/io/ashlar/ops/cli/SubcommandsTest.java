@@ -5,21 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 class SubcommandsTest {
     private static Set<String> known(String... arguments) {
+        return made(arguments).keySet();
+    }
+
+    private static Map<String, CommandLine> made(String... arguments) {
         PrintWriter nowhere = new PrintWriter(Writer.nullWriter());
         Session.Connector never =
                 (_, _) -> {
                     throw new AssertionError("nothing is run");
                 };
-        return Ashlar.commandLine(never, Map.of(), nowhere, nowhere, arguments)
-                .getSubcommands()
-                .keySet();
+        return Ashlar.commandLine(never, Map.of(), nowhere, nowhere, arguments).getSubcommands();
     }
 
     @Test
@@ -35,5 +40,25 @@ class SubcommandsTest {
     @ValueSource(strings = {"--help", "volum", "--tls", "@file"})
     void helpAndMistakesKnowAll(String word) {
         assertEquals(known(), known(word));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "server --config a.conf, false",
+        "--metadata a:1 server --name list --dir=d, false",
+        "server, true",
+        "server list, true",
+        "server --metadata a:1 list, true",
+        "server --metadata=a:1 list --watch, true",
+        "server -o json list, true",
+        "server --name a --help, true",
+        "server --help --name, true",
+        "server --name a -h, true",
+        "server @file, true",
+        "config check --dir d, true"
+    })
+    void aDaemonHasItsCommandsUnlessItIsAboutToRun(String line, boolean has) {
+        CommandLine server = Objects.requireNonNull(made(line.split(" ", -1)).get("server"));
+        assertEquals(has, server.getSubcommands().containsKey("list"));
     }
 }

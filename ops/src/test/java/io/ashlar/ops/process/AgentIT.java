@@ -1,5 +1,8 @@
 package io.ashlar.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.ops.daemon.Daemon;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +24,20 @@ class AgentIT {
     void startsFromItsCacheAndExportsItsMetrics(LocalCluster cluster, @TempDir Path scratch)
             throws IOException {
         Path seen = scratch.resolve("seen");
-        cluster.restartWith("server-2", "-XX:AOTMode=on -javaagent:" + jar(scratch) + "=" + seen);
+        Path loaded = scratch.resolve("loaded");
+        cluster.restartWith(
+                "server-2",
+                "-XX:AOTMode=on -Xlog:class+load:file=%s -javaagent:%s=%s"
+                        .formatted(loaded, jar(scratch), seen));
         Await.until(
                 "the agent sees the loops",
                 Duration.ofMinutes(1),
                 () -> Files.exists(seen),
                 there -> there);
+        assertTrue(
+                Files.readString(loaded)
+                        .contains(Daemon.class.getName() + " source: shared objects"),
+                "the training has run no daemon");
     }
 
     private static Path jar(Path directory) throws IOException {

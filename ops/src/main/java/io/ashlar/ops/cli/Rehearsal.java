@@ -1,0 +1,107 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.Reason;
+import io.ashlar.ops.daemon.Preloading;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The part of a training that starts each daemon by its command line, scrapes it, and ends it. What
+ * fails here only makes later starts slower.
+ */
+final class Rehearsal {
+    private static final String HERE = "127.0.0.1:";
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOOK = Duration.ofMillis(50);
+
+    private final Path directory;
+    private final String group;
+    private final int firstPort;
+    private final PrintWriter err;
+
+    /** The daemons take four ports from {@code firstPort} on. */
+    Rehearsal(Path directory, List<HostPort> group, int firstPort, PrintWriter err) {
+        this.err = err;
+        this.directory = directory;
+        this.group = group.stream().map(HostPort::toString).collect(Collectors.joining(","));
+        this.firstPort = firstPort;
+    }
+
+    /** The server joins the group; the peer is a group of its own. */
+    void run() {
+        rehearse(
+                "server",
+                "--name=more",
+                "--metadata=" + group,
+                "--peer=" + address(1),
+                "--nbd=" + address(2));
+        rehearse("metadata", "--id=alone", "--peers=alone@" + address(3));
+    }
+
+    private String address(int number) {
+        return HERE + (firstPort + number);
+    }
+
+    private void rehearse(String role, String... own) {
+        Path ready = directory.resolve(role + ".ready");
+        Stream<String> common =
+                Stream.of(
+                        role,
+                        "--dir=" + directory.resolve(role),
+                        "--ready-file=" + ready,
+                        "--metrics=" + address(0));
+        String[] arguments = Stream.concat(common, Stream.of(own)).toArray(String[]::new);
+        Preloading.begin(role);
+        Thread daemon = Thread.ofPlatform().daemon().name(role).start(() -> execute(arguments));
+        try {
+            if (appears(ready, daemon)) {
+                scrape();
+            } else {
+                err.println("ashlar: the training goes without a start of '" + role + "'");
+            }
+            daemon.interrupt();
+            if (!daemon.join(PATIENCE)) {
+                err.println("ashlar: the training's '" + role + "' does not end");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void execute(String[] arguments) {
+        int _ =
+                Ashlar.execute(
+                        Ashlar.commandLine(Ashlar::connect, Map.of(), err, err, arguments),
+                        arguments);
+    }
+
+    private static boolean appears(Path ready, Thread daemon) throws InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (!Files.exists(ready)) {
+            if (daemon.join(LOOK) || System.nanoTime() - deadline > 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void scrape() {
+        URI metrics = URI.create("http://" + address(0) + "/metrics");
+        try (InputStream page = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            byte[] _ = page.readAllBytes();
+        } catch (IOException e) {
+            err.println("ashlar: the training goes without a scrape: " + Reason.of(e));
+        }
+    }
+}
