@@ -75,11 +75,19 @@ final class LinkPaceTest {
     @ValueSource(ints = {1, LinkPace.QUIET_BEATS})
     void afterASleepOfItsOwnItReadsFirst(int beats) {
         answeredBeats(beats);
-        pace.heard(now + 1);
         now += 5 * SUFFERED;
-        assertFalse(pace.reprieved());
         assertFalse(pace.tooLong(now));
         assertTrue(pace.reprieved());
         assertEquals(pace.pauseNanos(), patience());
+    }
+
+    @Test
+    void anAnswerFromBeforeTheSleepShortensNoReprieve() {
+        answeredBeats(1);
+        assertFalse(pace.reprieved());
+        pace.heard(now + 1);
+
+        assertFalse(pace.tooLong(now + 5 * SUFFERED));
+        assertTrue(pace.reprieved());
     }
 }
