@@ -16,4 +16,7 @@ public interface Exporter {
      * @throws IOException if the address cannot be had
      */
     Export serve(InetSocketAddress address, Runnable fill) throws IOException;
+
+    /** Does now what the first scrape would have to, and fails as that would. */
+    void prepare();
 }

@@ -42,7 +42,12 @@ public final class PrometheusExporter implements Exporter {
         return server::close;
     }
 
-    /** Made for the first scrape: reading the rules would delay a daemon's start. */
+    @Override
+    public void prepare() {
+        PrometheusRegistry _ = collectors();
+    }
+
+    /** Made at their first use: reading the rules would delay a daemon's start. */
     private synchronized PrometheusRegistry collectors() {
         if (collectors.isEmpty()) {
             PrometheusRegistry made = new PrometheusRegistry();

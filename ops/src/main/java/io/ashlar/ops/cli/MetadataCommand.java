@@ -83,7 +83,7 @@ final class MetadataCommand implements Runnable {
                 "metadata peer " + config.id() + " on " + process.address(),
                 readyFile,
                 scraped.around(process, process::exportMetrics),
-                process::exportMetrics);
+                () -> scraped.complete(process::exportMetrics));
     }
 
     private PeerConfig config() {

@@ -188,7 +188,7 @@ final class ServerCommand implements Runnable {
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
                 scraped.around(process, process::exportMetrics),
-                process::exportMetrics);
+                () -> scraped.complete(process::exportMetrics));
     }
 
     private ServerConfig config() {

@@ -17,6 +17,8 @@ public final class Scraped {
     /** An agent has started JMX already. */
     private final boolean watched = !MBeanServerFactory.findMBeanServer(null).isEmpty();
 
+    private Optional<Exporter> exporter = Optional.empty();
+
     /** Before the daemon starts; nothing listens yet. */
     public Scraped(Optional<HostPort> address) {
         this.address = address;
@@ -42,11 +44,16 @@ public final class Scraped {
         };
     }
 
-    private static Export open(HostPort address, AutoCloseable part, Runnable export) {
+    /** What can wait until the daemon serves. One that could answer no scrape ends here. */
+    public void complete(Runnable export) {
+        export.run();
+        exporter.ifPresent(Exporter::prepare);
+    }
+
+    private Export open(HostPort address, AutoCloseable part, Runnable export) {
+        exporter = ServiceLoader.load(Exporter.class).findFirst();
         try {
-            return ServiceLoader.load(Exporter.class)
-                    .findFirst()
-                    .orElseThrow(() ->
+            return exporter.orElseThrow(() ->
                             new StorageException(
                                     ErrorCode.NOT_FOUND,
                                     "--metrics needs ashlar-exporter.jar beside the other jars"))
