@@ -23,6 +23,7 @@ final class ChannelFile implements DeviceFile {
 
     private final Path path;
     private final FileChannel channel;
+    private final SyncPace syncPace = new SyncPace();
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
     private volatile Optional<DirectWriter> directWriter = Optional.empty();
@@ -175,8 +176,11 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public void sync() throws IOException {
+        long queuedBytes = syncPace.begin();
         settle();
+        long start = System.nanoTime();
         channel.force(false); // fdatasync: the length on disk is synced when it changed
+        syncPace.took(System.nanoTime() - start, queuedBytes);
     }
 
     @Override
@@ -203,14 +207,20 @@ final class ChannelFile implements DeviceFile {
 
         @Override
         public boolean write(ByteBuffer source, long at) throws IOException {
-            long end = at + source.remaining();
+            int bytes = source.remaining();
             boolean queued = writer.write(source, at, length);
             if (queued) {
-                grown(end);
+                grown(at + bytes);
+                syncPace.queued(bytes);
             } else {
                 ChannelFile.this.write(source, at);
             }
             return queued;
+        }
+
+        @Override
+        public boolean wantsSync() {
+            return syncPace.isDue();
         }
 
         @Override

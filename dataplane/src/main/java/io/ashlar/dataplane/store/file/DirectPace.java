@@ -8,8 +8,11 @@ import java.util.concurrent.TimeUnit;
  * thread at a time.
  */
 final class DirectPace {
-    /** How long a write may hold up its writer, and a nanosecond more for each byte. */
+    /** How long a write may hold up its writer. */
     private static final long WRITE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    /** And so much longer for each byte: new pages of the cache would take about as long. */
+    private static final long BYTE_NANOS = 4;
 
     /** Writes may fall behind by so much: any disk pauses now and then. */
     private static final long BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -38,7 +41,7 @@ final class DirectPace {
 
     /** A write past the cache has held up its writer for so long. */
     void took(long nanos, int bytes) {
-        behindNanos = Math.max(0, behindNanos + nanos - WRITE_NANOS - bytes);
+        behindNanos = Math.max(0, behindNanos + nanos - WRITE_NANOS - BYTE_NANOS * bytes);
         nextPauseBytes = Math.max(PAUSE_BYTES, nextPauseBytes - (long) GROWTH * bytes);
         if (behindNanos > BEHIND_NANOS) {
             pause();

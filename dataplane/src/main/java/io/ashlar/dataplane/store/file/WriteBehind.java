@@ -26,6 +26,11 @@ public interface WriteBehind {
      */
     boolean write(ByteBuffer source, long at) throws IOException;
 
+    /** Whether so much was queued that the file is best synced now. */
+    default boolean wantsSync() {
+        return false;
+    }
+
     /**
      * Returns once no write needs what remains in {@code memory}.
      *

@@ -280,6 +280,11 @@ final class LogTail {
         unwritten = Long.MAX_VALUE;
     }
 
+    /** See {@link WriteBehind#wantsSync}. */
+    boolean wantsSync() {
+        return uncached.wantsSync();
+    }
+
     /** Returns when the disk has ended all that was queued, and throws if any of it is lost. */
     void awaitQueued() throws IOException {
         uncached.settle();

@@ -32,8 +32,13 @@ final class DirectPaceTest {
     }
 
     @Test
+    void aDiskThatTakes250MegabytesASecondKeepsUp() {
+        assertEquals(10_000, direct(10_000, Duration.ofMillis(4)));
+    }
+
+    @Test
     void aSlowDiskIsLeftToTheKernelUntilItIsFastAgain() {
-        int direct = direct(100_000, Duration.ofMillis(6));
+        int direct = direct(100_000, Duration.ofMillis(10));
         assertTrue(direct > 0 && direct < 200, direct + " of 100,000");
         direct((int) (DirectPace.LONGEST_PAUSE_BYTES / MIB), Duration.ofMillis(1));
         assertEquals(1000, direct(1000, Duration.ofMillis(1)));

@@ -41,6 +41,8 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     private long seq;
     private int mostQueued;
     private boolean broken;
+    private boolean wantsSync;
+    private int logSyncs;
     private BooleanSupplier declines = () -> false;
 
     @BeforeEach
@@ -80,6 +82,11 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
                 queued.add(new Queued(file, source.slice(), at));
                 mostQueued = Math.max(mostQueued, queued.size());
                 return true;
+            }
+
+            @Override
+            public boolean wantsSync() {
+                return wantsSync;
             }
 
             @Override
@@ -129,6 +136,10 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     public void sync(String name, DeviceFile file) throws IOException {
         landAll(name);
         file.sync();
+        if (name.equals(Device.LOG)) {
+            logSyncs++;
+            wantsSync = false;
+        }
     }
 
     /** One batch of writes with so many blocks each, all of them answered. */
@@ -192,6 +203,20 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
         assertEquals(6, startAgain().last().seq());
         checkAll();
+    }
+
+    @Test
+    void aDiskThatWantsASyncGetsOneUnasked() {
+        batch(16, 16);
+        int before = logSyncs;
+        batch(16, 16);
+        device.pass(1);
+        assertEquals(before, logSyncs);
+
+        wantsSync = true;
+        batch(16, 16);
+        device.pass(1);
+        assertEquals(before + 1, logSyncs);
     }
 
     @Test

@@ -1,0 +1,66 @@
+package io.ashlar.dataplane.store.file;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class SyncPaceTest {
+    private static final int MIB = 1 << 20;
+    private static final int EARLY = (int) (SyncPace.EARLY_BYTES / MIB);
+
+    /** The log syncs after so many anyway. */
+    private static final int USUAL = 32;
+
+    private final SyncPace pace = new SyncPace();
+
+    /** Writes until a sync is due, and syncs; returns the MiB that it covered. */
+    private int sync(int millis, int millisPerMib) {
+        int mib = 0;
+        for (; mib < USUAL && !pace.isDue(); mib++) {
+            pace.queued(MIB);
+        }
+        pace.took(Duration.ofMillis(millis + (long) millisPerMib * mib).toNanos(), pace.begin());
+        return mib;
+    }
+
+    private List<Integer> syncs(int count, int millis, int millisPerMib) {
+        return Stream.generate(() -> sync(millis, millisPerMib)).limit(count).toList();
+    }
+
+    @Test
+    void aDiskThatSyncsQuicklyIsNotAskedMoreOften() {
+        assertEquals(Collections.nCopies(50, USUAL), syncs(50, 15, 0));
+    }
+
+    @Test
+    void oneThatHoardsIsSyncedEarlyFromThenOn() {
+        assertEquals(USUAL, sync(1, 2));
+        assertEquals(Collections.nCopies(50, EARLY), syncs(50, 1, 2));
+    }
+
+    @Test
+    void oneWhoseEverySyncIsSlowIsSeldomAskedForNothing() {
+        List<Integer> covered = syncs(1000, 30, 0);
+        int mib = covered.stream().mapToInt(Integer::intValue).sum();
+        assertTrue(mib > 1000 * USUAL * 4 / 5, mib + " MiB in 1,000 syncs");
+    }
+
+    @Test
+    void oneStallIsSoonForgotten() {
+        sync(3000, 0);
+        assertEquals(Collections.nCopies(SyncPace.JUDGED, EARLY), syncs(SyncPace.JUDGED, 2, 0));
+        assertEquals(USUAL, sync(2, 0));
+    }
+
+    @Test
+    void aSyncOfLittleTellsNothing() {
+        pace.queued(EARLY * MIB);
+        pace.took(Duration.ofSeconds(1).toNanos(), pace.begin());
+        assertEquals(USUAL, sync(0, 0));
+    }
+}
