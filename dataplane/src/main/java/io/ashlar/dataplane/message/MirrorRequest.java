@@ -25,6 +25,11 @@ public sealed interface MirrorRequest {
         return false;
     }
 
+    /** Whether a coordinator without work sends such, too. */
+    default boolean routine() {
+        return this instanceof Ask;
+    }
+
     /**
      * Begins a session: accept the epoch, or say why not.
      *

@@ -48,6 +48,10 @@ final class DeviceWatch {
         return directory.toString();
     }
 
+    long roomBytes() {
+        return store.roomBytes();
+    }
+
     /** Called again and again, by one thread. */
     void look() {
         if (answered) {

@@ -20,24 +20,27 @@ import java.util.function.Supplier;
 /**
  * Shows the volumes that this server coordinates, the servers that it needs for them, its devices
  * and its event loops. A scraper never waits for any of them: what belongs to a loop is read there
- * once a second, by a chore.
+ * by a chore, as often as {@link SurveyPace} says.
  */
 final class ServerMetrics {
 
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
+    private final List<Shard> shards;
     private final LoopSurvey<ShardReading> loops;
+    private final SurveyPace pace = new SurveyPace();
     private final Metrics metrics;
     private final Supplier<Map<String, ClientTotals>> clients;
     private final VolumeRates rates = new VolumeRates();
     private final List<DeviceWatch> devices = new CopyOnWriteArrayList<>();
     private final Instances<VolumeReading> volumes;
     private final Instances<PeerReading> peers;
-    private long requests;
+    private long events;
     private volatile boolean busy = true;
 
     ServerMetrics(
             Metrics metrics, List<Shard> shards, Supplier<Map<String, ClientTotals>> clients) {
+        this.shards = shards;
         this.clients = clients;
         this.metrics = metrics;
         this.loops =
@@ -77,21 +80,34 @@ final class ServerMetrics {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
     }
 
-    /** Reads all anew. While a loop does not answer, the server counts as busy. */
+    /** Reads anew what may have changed. While a loop does not answer, the server is busy. */
     void look() {
-        devices.forEach(DeviceWatch::look);
-        loops.read().ifPresentOrElse(this::show, () -> busy = true);
+        SurveyPace.Signs signs = signs();
+        if (pace.asks(signs, busy)) {
+            devices.forEach(DeviceWatch::look);
+            loops.read()
+                    .ifPresentOrElse(readings -> show(readings, signs.events()), () -> busy = true);
+        }
     }
 
-    private void show(List<ShardReading> readings) {
+    private SurveyPace.Signs signs() {
+        long happened = 0;
+        for (Shard shard : shards) {
+            happened += shard.events();
+        }
+        long room = 0;
+        for (DeviceWatch device : devices) {
+            room += device.roomBytes();
+        }
+        return new SurveyPace.Signs(happened, room, clients.get());
+    }
+
+    private void show(List<ShardReading> readings, long eventsNow) {
         Map<String, VolumeReading> coordinated = new HashMap<>();
         Map<String, PeerReading> needed = new HashMap<>();
         boolean loopsWork = false;
-        long requestsBefore = requests;
-        requests = 0;
         for (ShardReading now : readings) {
             loopsWork |= now.busy();
-            requests += now.requests();
             coordinated.putAll(now.volumes());
             now.peers()
                     .forEach((peer, state) -> needed.merge(peer.name(), state, PeerReading::and));
@@ -101,6 +117,7 @@ final class ServerMetrics {
         coordinated.forEach((volume, reading) -> left.put(volume, reading.resyncLeftBytes()));
         rates.look(clients.get(), left, System.nanoTime());
         peers.update(needed);
-        busy = loopsWork || requests != requestsBefore || !rates.now().isEmpty();
+        busy = loopsWork || eventsNow != events || !rates.now().isEmpty();
+        events = eventsNow;
     }
 }

@@ -27,8 +27,7 @@ final class LoopLender implements Lender {
             long step = write.record().position().seq() - seq;
             seq += step;
             inARow = step == 0 || step == 1 ? inARow + step : 0;
-        } else if (!(request instanceof MirrorRequest.Flush
-                || request instanceof MirrorRequest.Ask)) {
+        } else if (!(request instanceof MirrorRequest.Flush || request.routine())) {
             sawAnother();
         }
     }

@@ -46,7 +46,6 @@ public final class MirrorHost {
     private final Map<ReplyPath, Long> numbers = new HashMap<>();
     private final List<DeviceStore> plugged = new ArrayList<>();
     private long nextPath = 1;
-    private long requests;
 
     MirrorHost(Shard shard, Local local, Devices devices, LoopLender lender) {
         this.lender = lender;
@@ -86,16 +85,8 @@ public final class MirrorHost {
         }
     }
 
-    /** How many have come, but for the questions that an idle coordinator asks, too. */
-    long requests() {
-        return requests;
-    }
-
     void received(ReplyPath path, ToMirror message) {
-        lender.saw(message.request());
-        if (!(message.request() instanceof MirrorRequest.Ask)) {
-            requests++;
-        }
+        shard.saw(message.request());
         Hosted hosted = mirrors.get(message.mirror());
         if (message.request() instanceof MirrorRequest.Fence fence) {
             if (hosted == null || !hosted.device().device().equals(fence.device())) {

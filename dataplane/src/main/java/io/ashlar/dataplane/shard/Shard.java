@@ -17,6 +17,7 @@ import io.ashlar.dataplane.lease.VolumeHost;
 import io.ashlar.dataplane.lease.VolumeReading;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.AttachedVolume;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +55,7 @@ public final class Shard implements AutoCloseable {
 
     private final Ticker ticker;
     private final LoopLender lender;
+    private final AtomicLong events = new AtomicLong();
 
     /**
      * An idle shard.
@@ -96,6 +99,23 @@ public final class Shard implements AutoCloseable {
     /** Something has begun that needs ticks. */
     void wake() {
         ticker.wake();
+    }
+
+    /** A request goes to a mirror, or comes to one. */
+    void saw(MirrorRequest request) {
+        lender.saw(request);
+        if (!request.routine()) {
+            countEvent();
+        }
+    }
+
+    private void countEvent() {
+        events.setOpaque(events.getPlain() + 1);
+    }
+
+    /** Counts what happens here and does not on an idle shard; from any thread. */
+    public long events() {
+        return events.getOpaque();
     }
 
     /** Its loop. */
@@ -241,7 +261,7 @@ public final class Shard implements AutoCloseable {
                     peers.put(server, new PeerReading(up ? 1 : 0, 1, lag));
                 });
         boolean busy = ticker.working() || !unsettled().isEmpty();
-        return new ShardReading(readings, peers, busy, mirrors.requests());
+        return new ShardReading(readings, peers, busy);
     }
 
     /** How late this loop is; from any thread. */
@@ -250,6 +270,9 @@ public final class Shard implements AutoCloseable {
     }
 
     private boolean tick() {
+        if (ticker.working()) {
+            countEvent();
+        }
         List<ServedEpoch> epochs = leases.epochs();
         for (ServedEpoch epoch : epochs) {
             try {
@@ -267,6 +290,7 @@ public final class Shard implements AutoCloseable {
     /** The host of a volume, made if there is none yet. */
     public VolumeHost volume(VolumeView view) {
         wake();
+        countEvent();
         return leases.host(view);
     }
 
@@ -276,7 +300,7 @@ public final class Shard implements AutoCloseable {
      */
     void send(ServerId server, ToMirror message) {
         wake();
-        lender.saw(message.request());
+        saw(message.request());
         if (server.equals(local.server())) {
             Shard there = beside.flatMap(all -> all.of(message)).orElse(this);
             ReplyPath back = new ReplyPath.Here(this);
@@ -312,6 +336,7 @@ public final class Shard implements AutoCloseable {
     /** The link to a server came up or went down. */
     void linked(ServerId server, boolean up) {
         wake();
+        countEvent();
         leases.linked(server, up);
         readers.linked(server, up);
     }

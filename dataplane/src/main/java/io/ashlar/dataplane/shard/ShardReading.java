@@ -10,10 +10,6 @@ import java.util.Map;
  * @param volumes that are coordinated there, by name
  * @param peers to which it has, or needs, links
  * @param busy whether a coordinator has work, or a volume is unsettled
- * @param requests that its mirrors have had so far, of coordinators with work
  */
 public record ShardReading(
-        Map<String, VolumeReading> volumes,
-        Map<ServerId, PeerReading> peers,
-        boolean busy,
-        long requests) {}
+        Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {}

@@ -35,7 +35,7 @@ class CarefulSender extends GrpcLogAppender {
     private static final Logger LOG = LoggerFactory.getLogger(CarefulSender.class);
 
     /** Between Ratis' own heartbeats beside a pulse: they bring what the pulse does not say. */
-    private static final long OWN_HEARTBEAT_MILLIS = 10_000;
+    private static final long OWN_HEARTBEAT_MILLIS = 30_000;
 
     private final FollowerPace pace;
     private final Supplier<Optional<SslContext>> tls;

@@ -64,8 +64,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     /** Between the looks of a peer that knows no leader. */
     private static final long LEADERLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Between those of a follower: an election timeout. */
-    private static final long FOLLOWING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Between those of a follower: the longest election timeout. */
+    private static final long FOLLOWING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A look that fails again for the same reason is no news for a minute. */
     private static final long TOLD_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);

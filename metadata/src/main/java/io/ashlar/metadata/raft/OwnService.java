@@ -41,10 +41,13 @@ final class OwnService implements ServerCallExecutorSupplier {
         return server.orElseThrow();
     }
 
-    /** A leader's heartbeat stays on the network's thread; all else goes to gRPC's pool. */
+    /**
+     * A pulse stays on the network's thread: it beats while the tables rest, so it hardly waits.
+     * All else goes to gRPC's pool.
+     */
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        String method = call.getMethodDescriptor().getFullMethodName();
-        return method.equals(ByteStreams.APPEND.getFullMethodName()) ? Runnable::run : null;
+        boolean ours = ByteStreams.SERVICE.equals(call.getMethodDescriptor().getServiceName());
+        return ours && StreamTerms.isPulse(headers) ? Runnable::run : null;
     }
 }

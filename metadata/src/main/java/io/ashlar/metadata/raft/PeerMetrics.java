@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -17,13 +18,12 @@ import java.util.stream.Stream;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows how a metadata peer is, and while it leads, how the cluster is. Read every two seconds on a
- * thread of its own: a scraper waits for no lock of the tables.
+ * Shows how a metadata peer is, and while it leads, how the cluster is. A thread of its own looks
+ * every two seconds for a change: a scraper waits for no lock of the tables.
  */
 final class PeerMetrics implements Export {
 
@@ -33,8 +33,15 @@ final class PeerMetrics implements Export {
     /** Files change without the log, too: RocksDB compacts. */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Of the peer's files, when so many entries were written and applied. */
-    private record Sizes(long entries, long at, long tables, long log) {}
+    /** While this stays the same, so does all that is shown, but for the sizes of files. */
+    private record State(
+            boolean leading,
+            boolean led,
+            long term,
+            long written,
+            long committed,
+            long applied,
+            long snapshot) {}
 
     private final Metrics metrics;
     private final PeerConfig config;
@@ -44,7 +51,8 @@ final class PeerMetrics implements Export {
     private final Instances<ClusterReading> clusters;
     private final Instances<ServerReading> servers;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private @Nullable Sizes sizes;
+    private Optional<State> shown = Optional.empty();
+    private long shownAt;
 
     PeerMetrics(Metrics metrics, PeerConfig config, RaftServer server, BooleanSupplier leads) {
         this.metrics = metrics;
@@ -70,14 +78,12 @@ final class PeerMetrics implements Export {
     private void look() {
         try {
             RaftServer.Division division = server.getDivision(Group.ID);
-            boolean leading = leads.getAsBoolean();
-            peers.update(Map.of(config.id(), reading(division, leading)));
-            if (division.getStateMachine() instanceof CatalogStateMachine machine) {
-                machine.changes().showIn(metrics);
-                LiveTables tables = machine.tables();
-                clusters.update(
-                        leading ? Map.of("cluster", tables.read(ClusterReading::of)) : Map.of());
-                servers.update(leading ? tables.read(ServerReading::of) : Map.of());
+            State state = state(division);
+            long now = System.nanoTime();
+            if (!shown.equals(Optional.of(state)) || now - shownAt > MEASURE_NANOS) {
+                show(division, state);
+                shown = Optional.of(state);
+                shownAt = now;
             }
         } catch (IOException | RuntimeException e) {
             // Before it is a member, while its log is opened, and while a snapshot replaces the
@@ -86,41 +92,43 @@ final class PeerMetrics implements Export {
         }
     }
 
-    private GroupReading reading(RaftServer.Division division, boolean leading) throws IOException {
+    private State state(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         RaftLog log = division.getRaftLog();
-        long applied = info.getLastAppliedIndex();
-        long committed = log.getLastCommittedIndex();
-        Sizes files = sizes(division, log.getNextIndex() + applied + log.getSnapshotIndex());
-        return new GroupReading(
-                leading,
+        return new State(
+                leads.getAsBoolean(),
                 info.getLeaderId() != null,
                 info.getCurrentTerm(),
-                division.getRaftConf().getAllPeers().size(),
                 log.getNextIndex() - 1,
-                committed,
-                applied,
-                Math.max(0, committed - applied),
-                log.getSnapshotIndex(),
-                files.tables(),
-                files.log());
+                log.getLastCommittedIndex(),
+                info.getLastAppliedIndex(),
+                log.getSnapshotIndex());
     }
 
-    private Sizes sizes(RaftServer.Division division, long entries) throws IOException {
-        long now = System.nanoTime();
-        if (sizes == null || sizes.entries() != entries || now - sizes.at() > MEASURE_NANOS) {
-            sizes =
-                    new Sizes(
-                            entries,
-                            now,
-                            bytes(config.directory().resolve("tables")),
-                            bytes(
-                                    division.getRaftStorage()
-                                            .getStorageDir()
-                                            .getCurrentDir()
-                                            .toPath()));
+    private void show(RaftServer.Division division, State state) throws IOException {
+        peers.update(Map.of(config.id(), reading(division, state)));
+        if (division.getStateMachine() instanceof CatalogStateMachine machine) {
+            machine.changes().showIn(metrics);
+            LiveTables tables = machine.tables();
+            clusters.update(
+                    state.leading ? Map.of("cluster", tables.read(ClusterReading::of)) : Map.of());
+            servers.update(state.leading ? tables.read(ServerReading::of) : Map.of());
         }
-        return sizes;
+    }
+
+    private GroupReading reading(RaftServer.Division division, State state) throws IOException {
+        return new GroupReading(
+                state.leading,
+                state.led,
+                state.term,
+                division.getRaftConf().getAllPeers().size(),
+                state.written,
+                state.committed,
+                state.applied,
+                Math.max(0, state.committed - state.applied),
+                state.snapshot,
+                bytes(config.directory().resolve("tables")),
+                bytes(division.getRaftStorage().getStorageDir().getCurrentDir().toPath()));
     }
 
     private static long bytes(Path directory) throws IOException {

@@ -79,7 +79,7 @@ final class Pulse implements AutoCloseable {
                         .channelType(NettyUtils.getSocketChannelClass(loop))
                         .build();
         call = channel.newCall(beat.method(), CallOptions.DEFAULT);
-        loop.execute(() -> call.start(new Listener(), new Metadata()));
+        loop.execute(() -> call.start(new Listener(), StreamTerms.ofPulse()));
     }
 
     /** Whether it was answered and has not ended: the peer needs no other heartbeats. */

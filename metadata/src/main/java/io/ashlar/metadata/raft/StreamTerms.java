@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 /**
  * What the ends of a {@link ReadStream} tell each other in its headers. A server that names itself
  * can be woken. The peer then says how long it may rest between two heartbeats. Earlier versions
- * say neither.
+ * say neither. A {@link Pulse} says that it is one.
  */
 final class StreamTerms {
     /** From the peer, unasked: there is news. No answer is empty. */
@@ -20,6 +20,7 @@ final class StreamTerms {
     private static final Metadata.Key<String> SERVER = key("ashlar-server");
     private static final Metadata.Key<String> NONCE = key("ashlar-nonce");
     private static final Metadata.Key<String> REST = key("ashlar-rest-millis");
+    private static final Metadata.Key<String> PULSE = key("ashlar-pulse");
 
     private StreamTerms() {}
 
@@ -50,6 +51,16 @@ final class StreamTerms {
     /** Zero if the peer allows none. */
     static Duration rest(Metadata headers) {
         return Duration.ofMillis(read(headers, REST, Integer::valueOf).orElse(0));
+    }
+
+    static Metadata ofPulse() {
+        Metadata headers = new Metadata();
+        headers.put(PULSE, "1");
+        return headers;
+    }
+
+    static boolean isPulse(Metadata headers) {
+        return headers.containsKey(PULSE);
     }
 
     /** What cannot be read was not said. */

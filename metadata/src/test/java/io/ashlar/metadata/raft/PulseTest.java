@@ -33,6 +33,7 @@ final class PulseTest implements Pulse.Owner {
 
     private final Semaphore answers = new Semaphore(0);
     private final CompletableFuture<Boolean> endedOverdue = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> staysOnNetworkThread = new CompletableFuture<>();
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private final Server peer;
     private volatile boolean goesOn = true;
@@ -45,13 +46,17 @@ final class PulseTest implements Pulse.Owner {
                                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .addService(
                                 ServerServiceDefinition.builder(ByteStreams.SERVICE)
-                                        .addMethod(ByteStreams.READ, (call, _) -> listen(call))
+                                        .addMethod(ByteStreams.READ, this::listen)
                                         .build())
                         .build()
                         .start();
     }
 
-    private ServerCall.Listener<ByteString> listen(ServerCall<ByteString, ByteString> call) {
+    private ServerCall.Listener<ByteString> listen(
+            ServerCall<ByteString, ByteString> call, Metadata headers) {
+        staysOnNetworkThread.complete(
+                new OwnService(new ServerStreams(LONG, () -> {}, 0)).getExecutor(call, headers)
+                        != null);
         call.sendHeaders(new Metadata());
         call.request(Integer.MAX_VALUE);
         return new ServerCall.Listener<>() {
@@ -104,6 +109,13 @@ final class PulseTest implements Pulse.Owner {
             assertFalse(endedOverdue.get());
             assertFalse(pulse.beats());
             cancelled.await();
+        }
+    }
+
+    @Test
+    void aPeerAnswersItWithoutAnotherThread() throws Exception {
+        try (Pulse _ = pulse(ByteStreams.READ, LONG)) {
+            assertTrue(staysOnNetworkThread.get());
         }
     }
 
