@@ -416,6 +416,9 @@
     <!-- For the inner loop only: plain javac, no analysis. `mvn -Pquick -pl dataplane -am test`. -->
     <profile>
       <id>quick</id>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -28,7 +28,7 @@ run_from_tests() {
   main=$root/dataplane/target/test-classes/${class//.//}.class
   if [ "${ASHLAR_BUILD:-}" != never ] && stale; then
     echo "$name: building" >&2
-    (cd "$root" && mvn -q -Pquick -Dspotless.check.skip=true -pl dataplane -am test-compile) >&2 ||
+    (cd "$root" && mvn -q -Pquick -pl dataplane -am test-compile) >&2 ||
       fail "the build failed; see above"
     touch "$main" # Maven leaves what has not changed
   fi
