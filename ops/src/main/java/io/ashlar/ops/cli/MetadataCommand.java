@@ -9,7 +9,6 @@ import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.Strength;
 import io.ashlar.metadata.raft.SurvivingPeer;
-import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.MetadataProcess;
 import io.ashlar.ops.daemon.Preloading;
@@ -79,11 +78,11 @@ final class MetadataCommand implements Runnable {
         HangupSignal.reads(config.tls().stream().toList());
         Scraped scraped = new Scraped(metrics);
         MetadataProcess process = MetadataProcess.start(config);
-        Daemon.serve(
+        scraped.serve(
                 "metadata peer " + config.id() + " on " + process.address(),
                 readyFile,
-                scraped.around(process, process::exportMetrics),
-                () -> scraped.complete(process::exportMetrics));
+                process,
+                process::exportMetrics);
     }
 
     private PeerConfig config() {

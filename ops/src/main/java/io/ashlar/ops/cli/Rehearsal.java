@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -98,8 +99,12 @@ final class Rehearsal {
 
     private void scrape() {
         URI metrics = URI.create("http://" + address(0) + "/metrics");
-        try (InputStream page = metrics.toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
-            byte[] _ = page.readAllBytes();
+        try {
+            URLConnection connection = metrics.toURL().openConnection(Proxy.NO_PROXY);
+            connection.setReadTimeout(Math.toIntExact(PATIENCE.toMillis()));
+            try (InputStream page = connection.getInputStream()) {
+                byte[] _ = page.readAllBytes();
+            }
         } catch (IOException e) {
             err.println("ashlar: the training goes without a scrape: " + Reason.of(e));
         }

@@ -19,7 +19,6 @@ import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Command.RemoveServer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.Problem;
-import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.Preloading;
@@ -184,11 +183,11 @@ final class ServerCommand implements Runnable {
         HangupSignal.reads(config.security().reloadables());
         Scraped scraped = new Scraped(metrics);
         ServerProcess process = ServerProcess.start(config, session.group());
-        Daemon.serve(
+        scraped.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
-                scraped.around(process, process::exportMetrics),
-                () -> scraped.complete(process::exportMetrics));
+                process,
+                process::exportMetrics);
     }
 
     private ServerConfig config() {

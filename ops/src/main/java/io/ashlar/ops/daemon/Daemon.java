@@ -32,7 +32,7 @@ public final class Daemon {
     }
 
     /** The same, and does {@code afterwards} what nobody has to wait for. */
-    public static void serve(
+    static void serve(
             String name, Optional<Path> readyFile, AutoCloseable part, Runnable afterwards) {
         CountDownLatch closed = new CountDownLatch(1);
         Runnable closing = () -> close(name, part, closed);
@@ -41,20 +41,25 @@ public final class Daemon {
         try {
             readyFile.ifPresent(Daemon::announce);
             ServiceManager.ready();
-        } catch (StorageException e) {
-            Runtime.getRuntime().removeShutdownHook(hook);
-            closing.run();
-            throw e;
-        }
-        LOG.info("{} serves", name);
-        afterwards.run();
-        try {
+            LOG.info("{} serves", name);
+            afterwards.run();
             closed.await();
+        } catch (StorageException e) {
+            instead(hook, closing);
+            throw e;
         } catch (InterruptedException e) {
-            Runtime.getRuntime().removeShutdownHook(hook);
-            closing.run();
+            instead(hook, closing);
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static void instead(Thread hook, Runnable closing) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            return; // the process is ending, and the hook runs
+        }
+        closing.run();
     }
 
     private static void announce(Path file) {

@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Exporter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import javax.management.MBeanServerFactory;
@@ -17,57 +18,67 @@ public final class Scraped {
     /** An agent has started JMX already. */
     private final boolean watched = !MBeanServerFactory.findMBeanServer(null).isEmpty();
 
-    private Optional<Exporter> exporter = Optional.empty();
-
     /** Before the daemon starts; nothing listens yet. */
     public Scraped(Optional<HostPort> address) {
         this.address = address;
     }
 
     /**
-     * Answers scrapes as long as the part runs, if an address is given; else nothing listens.
+     * As {@link Daemon#serve}, and answers scrapes meanwhile if an address is given.
      *
-     * @param export fills JMX, however often it is run: now for an agent, else for a scrape
-     * @throws StorageException if the address cannot be had; the part is closed
+     * @param export fills JMX, however often it is run: at once for an agent, else for the first
+     *     scrape or when the part serves
+     * @throws StorageException if no scrape could be answered; the part is closed
      */
-    public AutoCloseable around(AutoCloseable part, Runnable export) {
+    public void serve(String name, Optional<Path> readyFile, AutoCloseable part, Runnable export) {
         if (watched) {
             export.run();
         }
         if (address.isEmpty()) {
-            return part;
+            Daemon.serve(name, readyFile, part, export);
+            return;
         }
-        Export scrapes = open(address.get(), part, export);
-        return () -> {
-            scrapes.close();
-            part.close();
-        };
-    }
-
-    /** What can wait until the daemon serves. One that could answer no scrape ends here. */
-    public void complete(Runnable export) {
-        export.run();
-        exporter.ifPresent(Exporter::prepare);
-    }
-
-    private Export open(HostPort address, AutoCloseable part, Runnable export) {
-        exporter = ServiceLoader.load(Exporter.class).findFirst();
+        Exporter exporter;
+        Export scrapes;
         try {
-            return exporter.orElseThrow(() ->
-                            new StorageException(
-                                    ErrorCode.NOT_FOUND,
-                                    "--metrics needs ashlar-exporter.jar beside the other jars"))
-                    .serve(address.resolve(), export);
-        } catch (IOException e) {
-            throw closing(
-                    part,
-                    new StorageException(
-                            ErrorCode.IN_USE,
-                            "cannot answer scrapes on %s (%s): give --metrics another address"
-                                    .formatted(address, e.getMessage()),
-                            e));
+            exporter = exporter();
+            scrapes = listen(exporter, address.get(), export);
         } catch (StorageException e) {
             throw closing(part, e);
+        }
+        AutoCloseable both =
+                () -> {
+                    scrapes.close();
+                    part.close();
+                };
+        Daemon.serve(
+                name,
+                readyFile,
+                both,
+                () -> {
+                    export.run();
+                    exporter.prepare();
+                });
+    }
+
+    private static Exporter exporter() {
+        return ServiceLoader.load(Exporter.class)
+                .findFirst()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "--metrics needs ashlar-exporter.jar beside the other jars"));
+    }
+
+    private static Export listen(Exporter exporter, HostPort address, Runnable export) {
+        try {
+            return exporter.serve(address.resolve(), export);
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IN_USE,
+                    "cannot answer scrapes on %s (%s): give --metrics another address"
+                            .formatted(address, e.getMessage()),
+                    e);
         }
     }
 

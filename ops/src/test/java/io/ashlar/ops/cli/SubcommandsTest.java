@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 
 class SubcommandsTest {
     private static Set<String> known(String... arguments) {
@@ -60,5 +61,16 @@ class SubcommandsTest {
     void aDaemonHasItsCommandsUnlessItIsAboutToRun(String line, boolean has) {
         CommandLine server = Objects.requireNonNull(made(line.split(" ", -1)).get("server"));
         assertEquals(has, server.getSubcommands().containsKey("list"));
+    }
+
+    /** Else the word behind one would not be taken for a command. */
+    @ParameterizedTest
+    @ValueSource(strings = {"server", "metadata"})
+    void eachOptionOfADaemonHasOneValue(String daemon) {
+        for (OptionSpec option :
+                Objects.requireNonNull(made(daemon).get(daemon)).getCommandSpec().options()) {
+            boolean bare = option.usageHelp() || option.versionHelp();
+            assertEquals(bare ? "0" : "1", option.arity().toString(), option.longestName());
+        }
     }
 }
