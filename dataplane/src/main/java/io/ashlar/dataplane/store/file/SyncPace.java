@@ -24,6 +24,9 @@ final class SyncPace {
     /** Early syncs are judged by their mean, over so many. */
     static final int JUDGED = 8;
 
+    /** After so many a large one shows whether they are still needed. */
+    static final int RUN = 8 * JUDGED;
+
     /** Where early ones were not much shorter, so many large ones pass before the next trial. */
     private static final int PAUSE = 32;
 
@@ -53,19 +56,19 @@ final class SyncPace {
             largeNanos = nanos;
             paused = Math.max(0, paused - 1);
             early = paused == 0 && nanos > LONG_NANOS;
+            earlyNanos = 0;
+            earlySyncs = 0;
         } else if (early && bytes >= EARLY_BYTES) {
             earlyNanos += nanos;
-            if (++earlySyncs == JUDGED) {
-                judge(earlyNanos / JUDGED);
-                earlyNanos = 0;
-                earlySyncs = 0;
+            if (++earlySyncs % JUDGED == 0) {
+                judge(earlyNanos / earlySyncs);
             }
         }
     }
 
     private void judge(long meanNanos) {
         boolean helped = meanNanos < largeNanos * 3 / 4;
-        early = helped && meanNanos > QUICK_NANOS;
+        early = helped && meanNanos > QUICK_NANOS && earlySyncs < RUN;
         paused = helped ? 0 : PAUSE;
     }
 }

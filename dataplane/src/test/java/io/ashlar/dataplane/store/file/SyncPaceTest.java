@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SyncPaceTest {
     private static final int MIB = 1 << 20;
@@ -38,9 +40,11 @@ final class SyncPaceTest {
     }
 
     @Test
-    void oneThatHoardsIsSyncedEarlyFromThenOn() {
-        assertEquals(USUAL, sync(1, 2));
-        assertEquals(Collections.nCopies(50, EARLY), syncs(50, 1, 2));
+    void oneThatHoardsIsMostlySyncedEarly() {
+        for (int i = 0; i < 3; i++) {
+            assertEquals(USUAL, sync(1, 2));
+            assertEquals(Collections.nCopies(SyncPace.RUN, EARLY), syncs(SyncPace.RUN, 1, 2));
+        }
     }
 
     @Test
@@ -50,11 +54,11 @@ final class SyncPaceTest {
         assertTrue(mib > 1000 * USUAL * 4 / 5, mib + " MiB in 1,000 syncs");
     }
 
-    @Test
-    void oneStallIsSoonForgotten() {
+    @ParameterizedTest
+    @CsvSource({"2, 8", "15, 64"})
+    void oneStallIsSoonForgotten(int millis, int early) {
         sync(3000, 0);
-        assertEquals(Collections.nCopies(SyncPace.JUDGED, EARLY), syncs(SyncPace.JUDGED, 2, 0));
-        assertEquals(USUAL, sync(2, 0));
+        assertEquals(early, Collections.frequency(syncs(1000, millis, 0), EARLY));
     }
 
     @Test
