@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /**
  * Which servers reach each other, by what they report with their heartbeats. In the leader's memory
- * only. For one thread; time is passed in, as nanoseconds of any monotonic clock.
+ * only. Thread-safe; time is passed in, as nanoseconds of any monotonic clock.
  *
  * <p>A report says that one server finds no way to another; which of the two is at fault, it cannot
  * say. So a server counts as cut off only if it and more than half of the others do not reach each
@@ -34,17 +34,17 @@ public final class Reachability {
     public Reachability() {}
 
     /** A new leadership begins: what the last leader was told is not known here. */
-    public void restart() {
+    public synchronized void restart() {
         said.clear();
     }
 
     /** Counts a heartbeat. */
-    public void heard(Query.Heartbeat heartbeat) {
+    public synchronized void heard(Query.Heartbeat heartbeat) {
         said.put(heartbeat.server(), new Said(heartbeat.nonce(), heartbeat.report()));
     }
 
     /** What the processes that are alive have said last. */
-    public Map<ServerId, ServerReport> reports(TablesView tables) {
+    public synchronized Map<ServerId, ServerReport> reports(TablesView tables) {
         Map<ServerId, ServerReport> reports = new HashMap<>();
         for (ServerRow row : tables.servers().rows()) {
             Optional.ofNullable(said.get(row.id()))

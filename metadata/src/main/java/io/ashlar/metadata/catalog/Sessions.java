@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * The leader's view of who is alive: when each process was last heard, in its memory only. What is
- * replicated is the change, by the commands that {@link #due} returns. For one thread; time is
- * passed in, as nanoseconds of any monotonic clock.
+ * replicated is the change, by the commands that {@link #due} returns. Thread-safe; time is passed
+ * in, as nanoseconds of any monotonic clock.
  */
 public final class Sessions {
 
@@ -32,17 +32,17 @@ public final class Sessions {
     }
 
     /** A new leadership begins: whom the last leader heard is not known here. */
-    public void restart() {
+    public synchronized void restart() {
         heard.clear();
     }
 
     /** Counts a heartbeat. */
-    public void touch(ServerId server, long nonce, long now) {
+    public synchronized void touch(ServerId server, long nonce, long now) {
         heard.put(server, new Heard(nonce, now));
     }
 
     /** The living processes of which a heartbeat is missing. */
-    public List<ServerRow> quiet(TablesView tables, long now) {
+    public synchronized List<ServerRow> quiet(TablesView tables, long now) {
         return tables.servers().rows().stream()
                 .filter(row -> row.state() == ServerState.ALIVE)
                 .filter(row -> lastHeard(row).filter(at -> now - at > termNanos / 4).isPresent())
@@ -50,7 +50,7 @@ public final class Sessions {
     }
 
     /** Whether all servers live, and no session can end within half a term. */
-    public boolean steady(TablesView tables, long now) {
+    public synchronized boolean steady(TablesView tables, long now) {
         for (ServerRow row : tables.servers().rows()) {
             if (row.state() != ServerState.ALIVE
                     || lastHeard(row).filter(at -> now - at <= termNanos / 2).isEmpty()) {
@@ -65,14 +65,14 @@ public final class Sessions {
      *
      * @param since when it had ended at the latest
      */
-    public void ended(ServerRow row, long since) {
+    public synchronized void ended(ServerRow row, long since) {
         if (lastHeard(row).filter(at -> at - since <= 0).isPresent()) {
             heard.put(row.id(), new Heard(row.nonce(), since - termNanos - 1));
         }
     }
 
     /** What has to be said of the servers in the tables now. */
-    public List<Command> due(TablesView tables, long now) {
+    public synchronized List<Command> due(TablesView tables, long now) {
         List<Command> due = new ArrayList<>();
         for (ServerRow row : tables.servers().rows()) {
             switch (row.state()) {

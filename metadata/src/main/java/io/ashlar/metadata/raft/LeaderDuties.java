@@ -159,7 +159,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     /** Servers are not to blame for a pause of this peer. */
-    private synchronized void heardNobody() {
+    private void heardNobody() {
         sessions.restart();
     }
 
@@ -242,8 +242,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         pace.stir(System.nanoTime());
     }
 
+    /** Waits for no look: a pulse comes on the network's thread. */
     @Override
-    public synchronized void heard(Query.Heartbeat heartbeat) {
+    public void heard(Query.Heartbeat heartbeat) {
         sessions.touch(heartbeat.server(), heartbeat.nonce(), System.nanoTime());
         reachability.heard(heartbeat);
     }

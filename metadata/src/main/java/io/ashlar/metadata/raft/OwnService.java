@@ -42,7 +42,7 @@ final class OwnService implements ServerCallExecutorSupplier {
     }
 
     /**
-     * A pulse stays on the network's thread: it beats while the tables rest, so it hardly waits.
+     * A pulse stays on the network's thread: it beats while the tables rest, and waits for no look.
      * All else goes to gRPC's pool.
      */
     @Override

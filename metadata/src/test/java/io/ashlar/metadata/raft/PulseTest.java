@@ -33,7 +33,7 @@ final class PulseTest implements Pulse.Owner {
 
     private final Semaphore answers = new Semaphore(0);
     private final CompletableFuture<Boolean> endedOverdue = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> staysOnNetworkThread = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> aloneOnNetworkThread = new CompletableFuture<>();
     private final CountDownLatch cancelled = new CountDownLatch(1);
     private final Server peer;
     private volatile boolean goesOn = true;
@@ -54,9 +54,10 @@ final class PulseTest implements Pulse.Owner {
 
     private ServerCall.Listener<ByteString> listen(
             ServerCall<ByteString, ByteString> call, Metadata headers) {
-        staysOnNetworkThread.complete(
-                new OwnService(new ServerStreams(LONG, () -> {}, 0)).getExecutor(call, headers)
-                        != null);
+        OwnService service = new OwnService(new ServerStreams(LONG, () -> {}, 0));
+        aloneOnNetworkThread.complete(
+                service.getExecutor(call, headers) != null
+                        && service.getExecutor(call, new Metadata()) == null);
         call.sendHeaders(new Metadata());
         call.request(Integer.MAX_VALUE);
         return new ServerCall.Listener<>() {
@@ -113,9 +114,9 @@ final class PulseTest implements Pulse.Owner {
     }
 
     @Test
-    void aPeerAnswersItWithoutAnotherThread() throws Exception {
+    void aPeerAnswersItWithoutAnotherThreadAndNoOtherStream() throws Exception {
         try (Pulse _ = pulse(ByteStreams.READ, LONG)) {
-            assertTrue(staysOnNetworkThread.get());
+            assertTrue(aloneOnNetworkThread.get());
         }
     }
 
