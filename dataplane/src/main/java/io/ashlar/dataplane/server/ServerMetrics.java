@@ -87,6 +87,8 @@ final class ServerMetrics {
             devices.forEach(DeviceWatch::look);
             loops.read()
                     .ifPresentOrElse(readings -> show(readings, signs.events()), () -> busy = true);
+        } else {
+            rates.rested(System.nanoTime());
         }
     }
 

@@ -34,6 +34,11 @@ final class VolumeRates {
         return now;
     }
 
+    /** Nothing has happened since the last look: the next rates are of the time from now on. */
+    void rested(long nanos) {
+        lookedAt = nanos;
+    }
+
     /**
      * Looks again.
      *
