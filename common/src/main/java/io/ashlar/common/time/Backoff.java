@@ -1,0 +1,71 @@
+package io.ashlar.common.time;
+
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Exponential backoff with jitter, for one retry loop. The ceiling of the delay doubles with each
+ * failure, up to a limit. Each delay is drawn from the upper half below its ceiling, so that
+ * callers that failed together do not retry together. Not thread-safe.
+ *
+ * <p>A loop that waits calls {@link #next}. A loop that polls calls {@link #failed} and {@link
+ * #ready}, with nanoseconds of any monotonic clock.
+ */
+public final class Backoff {
+
+    private final long firstNanos;
+    private final long limitNanos;
+    private final DoubleSupplier random;
+
+    private long ceilingNanos;
+    private long delayNanos;
+    private long failedAt;
+
+    /**
+     * Begins without a failure.
+     *
+     * @param first the ceiling of the first delay
+     * @param limit the ceiling of every delay
+     */
+    public Backoff(Duration first, Duration limit) {
+        this(first, limit, () -> ThreadLocalRandom.current().nextDouble());
+    }
+
+    /**
+     * The same with a given source of jitter, for tests and simulations.
+     *
+     * @param random numbers from 0 (half of the ceiling) to 1 (the ceiling)
+     */
+    public Backoff(Duration first, Duration limit, DoubleSupplier random) {
+        if (!first.isPositive() || limit.compareTo(first) < 0) {
+            throw new IllegalArgumentException("no backoff from " + first + " to " + limit);
+        }
+        this.firstNanos = first.toNanos();
+        this.limitNanos = limit.toNanos();
+        this.random = random;
+    }
+
+    /** Counts a failure, and returns the delay before the next attempt. */
+    public Duration next() {
+        ceilingNanos = Math.clamp(2 * ceilingNanos, firstNanos, limitNanos);
+        return Duration.ofNanos((long) (ceilingNanos * (1 + random.getAsDouble()) / 2));
+    }
+
+    /** Counts a failure at this time. */
+    public void failed(long now) {
+        failedAt = now;
+        delayNanos = next().toNanos();
+    }
+
+    /** Whether the delay after the last {@link #failed} attempt has passed. */
+    public boolean ready(long now) {
+        return delayNanos == 0 || now - failedAt >= delayNanos;
+    }
+
+    /** Forgets all failures. */
+    public void reset() {
+        ceilingNanos = 0;
+        delayNanos = 0;
+    }
+}
