@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +70,8 @@ final class SnapshotChanges {
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
         }
-        SnapshotRow cut = row.get().taken(e.cuts());
+        SnapshotRow sized = e.sizeBytes() == 0 ? row.get() : row.get().withSize(e.sizeBytes());
+        SnapshotRow cut = sized.taken(e.cuts());
         if (cut.group().isPresent()) {
             SnapshotGroups.cut(tables, cut);
         } else {

@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,6 +155,7 @@ final class SnapshotCodec {
                 .setSnapshot(e.snapshot().value())
                 .setEpoch(e.epoch())
                 .addAllCuts(RowCodec.cuts(e.cuts()))
+                .setSizeBytes(e.sizeBytes())
                 .build();
     }
 
@@ -162,7 +164,8 @@ final class SnapshotCodec {
                 new VolumeId(p.getVolume()),
                 new SnapshotId(p.getSnapshot()),
                 p.getEpoch(),
-                RowCodec.places(p.getCutsList()));
+                RowCodec.places(p.getCutsList()),
+                p.getSizeBytes());
     }
 
     static Events.SnapshotAdvanced encode(Event.SnapshotAdvanced e) {

@@ -25,6 +25,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,7 +39,7 @@ import java.util.UUID;
 public sealed interface Event {
 
     /** The highest {@link #level()} of the kinds below, and of {@link Stamped}. */
-    int LEVEL = 6;
+    int LEVEL = 7;
 
     /**
      * With which level of the log this kind came. A peer that meets a kind of a later level than
@@ -214,13 +215,27 @@ public sealed interface Event {
      * the group's last.
      *
      * @param epoch the volume's lease must have it
+     * @param sizeBytes the volume's size in that epoch if it has grown since the snapshot was
+     *     planned, else 0
      */
-    record SnapshotTaken(VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts)
+    record SnapshotTaken(
+            VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts, long sizeBytes)
             implements Event {
 
         /** Copies the list. */
         public SnapshotTaken {
             cuts = List.copyOf(cuts);
+        }
+
+        /** For a snapshot that keeps its planned size. */
+        public SnapshotTaken(
+                VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts) {
+            this(volume, snapshot, epoch, cuts, 0);
+        }
+
+        @Override
+        public int level() {
+            return sizeBytes == 0 ? 1 : 7;
         }
     }
 

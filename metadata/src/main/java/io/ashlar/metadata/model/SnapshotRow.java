@@ -2,6 +2,7 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +12,7 @@ import java.util.Optional;
  * @param id the key, with the volume
  * @param volume of which it is
  * @param name unique among the volume's snapshots
- * @param sizeBytes of the volume when it was asked for
+ * @param sizeBytes of the volume in the epoch that took it; until then, when it was planned
  * @param atMillis when that was, in ms since 1970; for people only
  * @param cuts where it lies in the history of each extent, in order; empty until it is taken
  * @param origin the volume's, when it was asked for: what it shows where the volume had nothing
@@ -108,6 +109,12 @@ public record SnapshotRow(
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, places, origin, heirs, deleted, group,
                 schedule);
+    }
+
+    /** The same snapshot with another size. */
+    public SnapshotRow withSize(long bytes) {
+        return new SnapshotRow(
+                id, volume, name, bytes, atMillis, cuts, origin, heirs, deleted, group, schedule);
     }
 
     /** The same snapshot with what it shows where its volume had nothing. */

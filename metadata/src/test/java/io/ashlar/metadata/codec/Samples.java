@@ -52,6 +52,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -240,7 +241,8 @@ final class Samples {
                 new Event.ScheduleFailed(303, AT, "too many"),
                 new Event.SnapshotExpired(VOLUME, SNAPSHOT, "/disk"),
                 new Event.VolumeConfigured(VOLUME, POLICY, LIMITED),
-                new Event.VolumeConfigured(VOLUME, POLICY, ENCRYPTED));
+                new Event.VolumeConfigured(VOLUME, POLICY, ENCRYPTED),
+                new Event.SnapshotTaken(VOLUME, SNAPSHOT, 9, List.of(CUT), 1L << 30));
     }
 
     static List<Command> commands() {
