@@ -20,14 +20,17 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+
 import javax.net.ssl.SSLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One connection from its first byte to its last: the hello, then messages. On its event loop only,
@@ -39,6 +42,8 @@ import org.slf4j.LoggerFactory;
 final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkChannel.class);
+
+    private static final int HELLO_CHECKS = 5;
 
     private final Channel channel;
     private final Side<S, R> side;
@@ -53,6 +58,10 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     private Optional<OpenLink<S>> link = Optional.empty();
     private boolean open = true;
     private boolean moving;
+
+    /** Whether this side has welcomed the caller, which has sent nothing since. */
+    private boolean mayBeRefused;
+
     private String reason = "closed by the peer";
     private final Heartbeat heartbeat;
     private boolean pings;
@@ -98,19 +107,28 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     public void channelActive(ChannelHandlerContext ctx) {
         called.ifPresent(peer ->
                 sendHello(FrameType.HELLO, Hello.of(endpoint.self(), peer.server(), peer.shard())));
+        awaitHello(HELLO_CHECKS);
+    }
+
+    /** In steps, so that a pause of this loop uses up only one of them. */
+    private void awaitHello(int checksLeft) {
         var _ =
                 channel.eventLoop()
                         .schedule(
-                                this::checkGreeted,
-                                endpoint.config().helloTimeout().toNanos(),
+                                () -> checkGreeted(checksLeft - 1),
+                                endpoint.config().helloTimeout().toNanos() / HELLO_CHECKS,
                                 TimeUnit.NANOSECONDS);
     }
 
-    private void checkGreeted() {
+    private void checkGreeted(int checksLeft) {
         if (!channel.eventLoop().inEventLoop()) {
-            channel.eventLoop().execute(this::checkGreeted); // it has moved meanwhile
+            channel.eventLoop().execute(() -> checkGreeted(checksLeft)); // it has moved meanwhile
         } else if (open && link.isEmpty()) {
-            refuse(new StorageException(ErrorCode.UNAVAILABLE, "no hello in time"));
+            if (checksLeft > 0) {
+                awaitHello(checksLeft);
+            } else {
+                refuse(new StorageException(ErrorCode.UNAVAILABLE, "no hello in time"));
+            }
         }
     }
 
@@ -148,8 +166,10 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     @Override
     public void admit(FrameHeader header) {
         FrameType type = header.type();
+        boolean lateRefusal = mayBeRefused && type == FrameType.REFUSAL;
+        mayBeRefused = false;
         boolean expected =
-                link.isPresent()
+                (link.isPresent() && !lateRefusal)
                         ? side.accepts(type) || (pings && type == side.beat())
                         : (type == side.greeting() || type == FrameType.REFUSAL)
                                 && header.bodyBytes() <= Hello.MAX_BYTES
@@ -166,10 +186,10 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         framesRead++;
         if (header.type() == side.beat()) {
             beaten(WireCodec.decode(header, body, (sign, _) -> sign.type()));
-        } else if (link.isPresent()) {
-            handler.received(link.get(), side.decode(header, body));
         } else if (header.type() == FrameType.REFUSAL) {
             refused(WireCodec.decode(header, body, Refusal::decode));
+        } else if (link.isPresent()) {
+            handler.received(link.get(), side.decode(header, body));
         } else {
             greeted(WireCodec.decode(header, body, Hello::decode));
         }
@@ -227,6 +247,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
                     FrameType.WELCOME,
                     Hello.of(endpoint.self(), theirs.from().server(), theirs.shard())
                             .agreed(version));
+            mayBeRefused = true;
         }
         reader.expect(version);
         writer.use(version);

@@ -32,7 +32,7 @@ public record LinkConfig(
     public static final LinkConfig DEFAULT =
             new LinkConfig(
                     Duration.ofSeconds(1),
-                    Duration.ofSeconds(1),
+                    Duration.ofSeconds(5),
                     Duration.ofMillis(20),
                     Duration.ofMillis(500),
                     64 << 20,

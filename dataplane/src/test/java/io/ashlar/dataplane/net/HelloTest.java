@@ -15,6 +15,11 @@ import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.RandomMessages;
 import io.ashlar.dataplane.net.wire.Refusal;
 import io.ashlar.dataplane.net.wire.WireCodec;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -23,9 +28,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Who is let in, and what strangers and noise can do: nothing. */
 @Timeout(60)
@@ -114,6 +116,38 @@ class HelloTest {
     void closesAConnectionThatSaysNothing() throws Exception {
         rig.config = rig.config.withHelloTimeout(Duration.ofMillis(50));
         assertEquals(ErrorCode.UNAVAILABLE, answer(new byte[0]));
+    }
+
+    /** The caller gave up while the welcome was in flight, or it dislikes the welcome. */
+    @Test
+    void aRefusalAfterTheWelcomeIsReportedAsWhatItSays() throws Exception {
+        Socket caller = welcomed();
+        caller.getOutputStream().write(refusal());
+        assertEquals("refused by the peer: no hello in time", rig.far.awaitDown());
+        assertEquals(1, rig.count("net.links.refused.unavailable"));
+        assertEquals(0, rig.count("net.links.refused.wrong_version"));
+    }
+
+    @Test
+    void aRefusalIsNoFrameOfALinkInUse() throws Exception {
+        Socket caller = welcomed();
+        Object release = new RandomMessages(1).to(new MirrorRequest.Release());
+        caller.getOutputStream().write(Frames.of(WireCodec.VERSION, release, FrameType.HELLO));
+        rig.far.awaitMessage();
+        caller.getOutputStream().write(refusal());
+        assertTrue(rig.far.awaitDown().startsWith("frame of version 1 "));
+    }
+
+    private Socket welcomed() throws IOException {
+        Socket caller = rig.raw(rig.listen(0).address());
+        caller.getOutputStream()
+                .write(Rig.hello(Rig.CLUSTER, Rig.FAR, 1, WireCodec.VERSION, Hello.ROLE_PEER));
+        rig.far.awaitUp();
+        return caller;
+    }
+
+    private static byte[] refusal() {
+        return Frames.of(new Refusal(ErrorCode.UNAVAILABLE, "no hello in time"), FrameType.HELLO);
     }
 
     @Test

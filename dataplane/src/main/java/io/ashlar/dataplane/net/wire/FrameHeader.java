@@ -4,6 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -57,6 +58,11 @@ public record FrameHeader(
                 .putInt(48, bodyChecksum)
                 .putLong(52, 0)
                 .putInt(CHECKSUM_AT, Checksum.of(frame.slice(0, CHECKSUM_AT)));
+    }
+
+    /** Whether a header that is not yet checked claims to be of a {@code REFUSAL}. */
+    static boolean isRefusal(ByteBuffer head) {
+        return (head.get(5) & 0xFF) == FrameType.REFUSAL.number();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.ashlar.common.block.Checksum;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.netty.buffer.ByteBuf;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -45,6 +46,9 @@ public final class FrameReader {
     private final byte[] usualBody = new byte[USUAL_BODY_BYTES];
     private int version;
 
+    /** Whether the next frame is the first since the version was agreed. */
+    private boolean first;
+
     private Part part = Part.HEADER;
     private int filled;
     private FrameHeader header = FrameHeader.NONE;
@@ -55,9 +59,13 @@ public final class FrameReader {
         this.version = version;
     }
 
-    /** The version that all frames to come must have. */
+    /**
+     * The version that all frames to come must have. The first may still be a {@code REFUSAL} of
+     * the hello exchange: the peer sent it before it had read the welcome, or in answer to it.
+     */
     public void expect(int agreed) {
         version = agreed;
+        first = true;
     }
 
     /**
@@ -75,7 +83,9 @@ public final class FrameReader {
                 if (!fill(in, head.array(), FrameHeader.BYTES)) {
                     yield false;
                 }
-                header = FrameHeader.parse(head, version);
+                boolean refusal = first && FrameHeader.isRefusal(head);
+                first = false;
+                header = FrameHeader.parse(head, refusal ? Hello.FRAME_VERSION : version);
                 sink.admit(header);
                 body =
                         header.bodyBytes() <= USUAL_BODY_BYTES
