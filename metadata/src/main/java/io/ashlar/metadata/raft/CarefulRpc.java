@@ -1,7 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -16,6 +14,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.MemoizedSupplier;
+
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Ratis' gRPC with {@link CarefulSender}s and {@link SyncedAnswers}. Ratis makes one by the name of
@@ -37,6 +38,7 @@ public final class CarefulRpc implements RpcType {
                 Optional.ofNullable(parameters).map(GrpcConfigKeys.TLS::conf);
         Supplier<Optional<SslContext>> tls =
                 MemoizedSupplier.valueOf(() -> files.map(GrpcUtil::buildSslContextForClient));
+        Optional<ElectionGuard> guard = ElectionGuard.in(parameters);
         return new GrpcFactory(parameters) {
             @Override
             public LogAppender newLogAppender(
@@ -47,12 +49,14 @@ public final class CarefulRpc implements RpcType {
                         follower,
                         Calm.BEFORE_REST,
                         tls,
-                        FollowerPulses.in(parameters));
+                        FollowerPulses.in(parameters),
+                        guard.map(ElectionGuard::lease).orElseGet(ReadLease::new));
             }
 
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return super.newRaftServerRpc(SyncedAnswers.of(server));
+                return super.newRaftServerRpc(
+                        SyncedAnswers.of(guard.map(g -> g.around(server)).orElse(server)));
             }
         };
     }

@@ -2,6 +2,21 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.Reason;
+
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -10,16 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.leader.FollowerInfo;
-import org.apache.ratis.server.leader.LeaderState;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.util.Timestamp;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends a leader's log and snapshots to one other peer. Of a peer that is to come into the group,
@@ -30,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A follower at rest gets its heartbeats from a {@link Pulse}: to Raft, duplicates of one
  * message. Election timeouts and the leader's lease do not change with that.
  */
-class CarefulSender extends GrpcLogAppender {
+class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(CarefulSender.class);
 
@@ -40,6 +45,8 @@ class CarefulSender extends GrpcLogAppender {
     private final FollowerPace pace;
     private final Supplier<Optional<SslContext>> tls;
     private final FollowerPulses pulses;
+    private final ReadLease lease;
+    private final FollowerReplies replies = new FollowerReplies();
     private volatile Optional<Pulse> pulse = Optional.empty();
 
     CarefulSender(
@@ -48,11 +55,37 @@ class CarefulSender extends GrpcLogAppender {
             FollowerInfo follower,
             Duration calmFor,
             Supplier<Optional<SslContext>> tls,
-            FollowerPulses pulses) {
-        super(server, leader, follower);
+            FollowerPulses pulses,
+            ReadLease lease) {
+        super(
+                server,
+                new ObservedLeader(
+                        leader, (sender, reply) -> ((CarefulSender) sender).received(reply)),
+                follower);
+        this.lease = lease;
         this.pace = new FollowerPace(calmFor, System.nanoTime());
         this.tls = tls;
         this.pulses = pulses;
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
+            long callId, boolean heartbeat) throws RaftLogIOException {
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        if (request != null) {
+            replies.sending(request, System.nanoTime());
+        }
+        return request;
+    }
+
+    private void received(AppendEntriesReplyProto reply) {
+        replies.received(reply);
+        lease.accepted();
+    }
+
+    @Override
+    public boolean acceptedSince(long term, long nanos) {
+        return replies.acceptedSince(term, nanos);
     }
 
     /** Ratis asks once before each wait, on the sender's thread. */
@@ -99,7 +132,7 @@ class CarefulSender extends GrpcLogAppender {
                                 heartbeat.toByteString(),
                                 StreamedHeartbeats.TAKEN),
                         FollowerPace.RESTING,
-                        new Resting());
+                        new Resting(heartbeat.getLeaderTerm()));
         pulses.begun(HostPort.parse(address), begun);
         return Optional.of(begun);
     }
@@ -117,6 +150,7 @@ class CarefulSender extends GrpcLogAppender {
 
     @Override
     public void run() throws IOException {
+        lease.register(getFollowerId(), this);
         try {
             super.run();
         } catch (InterruptedIOException e) {
@@ -147,6 +181,13 @@ class CarefulSender extends GrpcLogAppender {
 
     /** Tells Ratis of a pulse's heartbeats what it would note of its own. */
     private final class Resting implements Pulse.Owner {
+
+        private final long term;
+
+        Resting(long term) {
+            this.term = term;
+        }
+
         @Override
         public boolean goesOn() {
             return isRunning() && !hasAppendEntries() && pace.isCalm(System.nanoTime());
@@ -156,6 +197,9 @@ class CarefulSender extends GrpcLogAppender {
         public void answered(Timestamp sent) {
             getFollower().updateLastRespondedAppendEntriesSendTime(sent);
             getFollower().updateLastRpcResponseTime();
+            replies.accepted(
+                    term, System.nanoTime() - sent.elapsedTime().toLong(TimeUnit.NANOSECONDS));
+            lease.accepted();
         }
 
         /** Ratis loses a signal that comes just before the sender's wait, and that wait is long. */

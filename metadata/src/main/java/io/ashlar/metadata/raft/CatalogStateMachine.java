@@ -20,13 +20,7 @@ import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.LiveTables;
 import io.ashlar.metadata.table.TablesView;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -43,6 +37,14 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The catalog behind a log. The leader plans a command when it arrives ({@link #startTransaction});
@@ -271,25 +273,26 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public CompletableFuture<Message> query(Message request) {
+        return leadership.confirm().thenCompose(leads -> query(request, leads));
+    }
+
+    private CompletableFuture<Message> query(Message request, boolean leads) {
         Reply reply;
         try {
             List<Ask> asks = BatchCodec.asks(request.getContent().asReadOnlyByteBuffer());
-            if (asks.size() > 1 && leadership.leads()) {
+            if (asks.size() > 1 && leads) {
                 byte[] replies = BatchCodec.ofAnswers(asks, this::replyOrFailure, ANSWER_BYTES);
                 return CompletableFuture.completedFuture(
                         Message.valueOf(UnsafeByteOperations.unsafeWrap(replies)));
             }
             Ask ask = asks.getFirst();
-            if (ask instanceof Ask.Of(Query.AwaitSnapshots query) && leadership.leads()) {
+            if (ask instanceof Ask.Of(Query.AwaitSnapshots query) && leads) {
                 return patient.to(query).thenApply(answer -> message(new Reply.Answered(answer)));
             }
-            if (ask instanceof Ask.Of(Query.CopyTables query) && leadership.leads()) {
+            if (ask instanceof Ask.Of(Query.CopyTables query) && leads) {
                 return copies.part(query).thenApply(answer -> message(new Reply.Answered(answer)));
             }
-            reply =
-                    leadership.leads() || ask instanceof Ask.Abilities
-                            ? reply(ask)
-                            : new Reply.Elsewhere();
+            reply = leads || ask instanceof Ask.Abilities ? reply(ask) : new Reply.Elsewhere();
         } catch (StorageException e) {
             reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
         }

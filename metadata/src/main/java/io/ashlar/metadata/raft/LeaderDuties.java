@@ -23,6 +23,18 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.store.LiveTables;
 import io.ashlar.metadata.table.TablesView;
+
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,16 +51,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServer.Division;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a leader does of its own: forms the cluster once, says through the log whose session ended
@@ -82,6 +84,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Reachability reachability = new Reachability();
     private final ServerNews serverNews = new ServerNews();
     private final FollowerPulses pulses = new FollowerPulses();
+    private final ReadLease lease = new ReadLease();
     private final PeerLevels levels;
     private final AgendaWatch agenda;
     private final OwnCommands own = new OwnCommands(this::propose);
@@ -134,6 +137,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     /** To be told of the pulses to followers. */
     FollowerPulses pulses() {
         return pulses;
+    }
+
+    /** To be told of followers' replies. */
+    ReadLease lease() {
+        return lease;
     }
 
     /** Begins to look; the server is running. */
@@ -229,6 +237,13 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     @Override
     public boolean leads() {
         return division().filter(DivisionInfo::isLeaderReady).isPresent();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> confirm() {
+        return member().filter(division -> division.getInfo().isLeaderReady())
+                .map(lease::confirm)
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
     }
 
     @Override

@@ -6,14 +6,19 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** What the state machine asks of, and tells, the part that knows whether this peer leads. */
 interface Leadership {
 
     /** Whether this peer leads and has applied what its predecessors committed. */
     boolean leads();
+
+    /** Completes with whether it {@link #leads} and no other peer can have been elected by now. */
+    CompletableFuture<Boolean> confirm();
 
     /** This peer has begun to lead. */
     void begin();

@@ -8,14 +8,16 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.store.LiveTables;
+
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.ServerSocket;
 import java.util.Optional;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
 /**
  * One peer of the metadata group. Several may run in one process, each on its own directory and
@@ -68,6 +70,7 @@ public final class MetadataPeer implements AutoCloseable {
         checkAddress(config.self().address());
         PeerDirectory directory = PeerDirectory.open(config);
         LeaderDuties duties = new LeaderDuties(config, halt);
+        ElectionGuard guard = new ElectionGuard(duties.lease());
         CatalogStateMachine machine =
                 new CatalogStateMachine(config.directory(), duties, halt, disk);
         try {
@@ -75,14 +78,14 @@ public final class MetadataPeer implements AutoCloseable {
                 new LogFiles(PeerDirectory.log(config.directory()), disk)
                         .check(directory.mayBeTorn());
             }
-            RaftServer server = build(config, directory, machine, duties);
+            RaftServer server = build(config, directory, machine, duties, guard);
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
             RatisTimers.stopPauseMonitor(server);
             Runnable begin =
                     () -> {
                         RatisTimers.stopPollingCommits(server);
-                        duties.start(server, machine.tables());
+                        duties.start(guard.around(server), machine.tables());
                     };
             if (!directory.wasEmpty()) {
                 begin.run();
@@ -119,7 +122,8 @@ public final class MetadataPeer implements AutoCloseable {
             PeerConfig config,
             PeerDirectory directory,
             CatalogStateMachine machine,
-            LeaderDuties duties)
+            LeaderDuties duties,
+            ElectionGuard guard)
             throws IOException {
         OwnService service = new OwnService(duties.streams());
         Parameters parameters = duties.pulses().into(Settings.parameters(config.tls()));
@@ -127,7 +131,7 @@ public final class MetadataPeer implements AutoCloseable {
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))
                         .setProperties(Settings.peer(config))
-                        .setParameters(service.offeredWith(parameters))
+                        .setParameters(service.offeredWith(guard.into(parameters)))
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {
@@ -137,7 +141,7 @@ public final class MetadataPeer implements AutoCloseable {
                             directory.owner().peers().stream().map(PeerAddress::address).toList()));
         }
         RaftServer server = builder.build();
-        service.answerFrom(server);
+        service.answerFrom(guard.around(server));
         return server;
     }
 

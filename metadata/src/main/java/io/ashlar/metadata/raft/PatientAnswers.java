@@ -3,6 +3,7 @@ package io.ashlar.metadata.raft;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotGroup;
+
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -13,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * Answers to queries that wait until coordinators are as far as each other: at once when they are,
- * else after a moment as they stood, and who asked asks again. They hold writes back meanwhile, and
+ * else after a moment as they stand, and who asked asks again. They hold writes back meanwhile, and
  * asking now and then would cost that much more. Thread-safe.
  */
 final class PatientAnswers {
@@ -40,13 +41,20 @@ final class PatientAnswers {
         Optional<CompletableFuture<Answer>> earlier =
                 Optional.ofNullable(open.putIfAbsent(query, own));
         CompletableFuture<Answer> answer = earlier.orElse(own);
-        Answer now = look(query, answer); // only now: whatever is applied later finds it
+        look(query, answer); // only now: whatever is applied later finds it
         if (earlier.isEmpty()) {
-            var _ =
-                    own.completeOnTimeout(now, MOMENT.toMillis(), TimeUnit.MILLISECONDS)
-                            .thenRun(() -> open.remove(query, own));
+            CompletableFuture.delayedExecutor(
+                            MOMENT.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                    .execute(() -> expire(query, own));
         }
         return answer;
+    }
+
+    /** Reads again: a caller that joined later must see what was applied before it asked. */
+    private void expire(Query.AwaitSnapshots query, CompletableFuture<Answer> answer) {
+        if (open.remove(query, answer)) {
+            var _ = answer.completeAsync(() -> read.apply(query), Runnable::run);
+        }
     }
 
     /** The tables have changed. */
@@ -54,13 +62,12 @@ final class PatientAnswers {
         open.forEach(this::look);
     }
 
-    private Answer look(Query.AwaitSnapshots query, CompletableFuture<Answer> answer) {
+    private void look(Query.AwaitSnapshots query, CompletableFuture<Answer> answer) {
         Answer now = read.apply(query);
         if (!(now instanceof Answer.Snapshots found)
                 || SnapshotGroup.reached(found.snapshots(), query.stage())) {
             open.remove(query, answer);
             answer.complete(now);
         }
-        return now;
     }
 }

@@ -5,11 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
@@ -32,6 +28,12 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A peer counts when it has what the others have, and not before. */
 class NewPeerTest {
@@ -59,7 +61,8 @@ class NewPeerTest {
                             follower,
                             Calm.BEFORE_REST,
                             Optional::empty,
-                            new FollowerPulses()) {
+                            new FollowerPulses(),
+                            new ReadLease()) {
                         @Override
                         public SnapshotInfo shouldInstallSnapshot() {
                             throw new OutOfMemoryError("for this test");

@@ -9,10 +9,14 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+
+import org.junit.jupiter.api.Test;
+
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicReference;
 
 class PatientAnswersTest {
 
@@ -23,6 +27,19 @@ class PatientAnswersTest {
                 List.of(
                         new SnapshotRow(FIRST, new VolumeId(1), "s", 4096, 0, List.of())
                                 .inGroup(new SnapshotGroup(FIRST, 1, stage, 0))));
+    }
+
+    @Test
+    void aCallerThatJoinsSeesWhatWasAppliedBeforeItAsked() {
+        AtomicReference<Answer> tables = new AtomicReference<>(at(SnapshotGroup.Stage.PLANNED));
+        PatientAnswers answers = new PatientAnswers(_ -> Objects.requireNonNull(tables.get()));
+        Query.AwaitSnapshots query = new Query.AwaitSnapshots(FIRST, SnapshotGroup.Stage.HOLDING);
+        var _ = answers.to(query);
+
+        tables.set(at(SnapshotGroup.Stage.READY));
+        answers.look();
+
+        assertEquals(tables.get(), answers.to(query).orTimeout(10, TimeUnit.SECONDS).join());
     }
 
     /** A group may wait for long, and its coordinators ask again and again. */

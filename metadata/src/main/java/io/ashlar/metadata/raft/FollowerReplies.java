@@ -1,0 +1,57 @@
+package io.ashlar.metadata.raft;
+
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+
+/**
+ * Matches one follower's replies to the requests of one leader term. Thread-safe; time is passed
+ * in, as nanoseconds of any monotonic clock.
+ */
+final class FollowerReplies {
+
+    /** Requests remembered; Ratis has fewer in flight. A reply to an older one is ignored. */
+    private static final int IN_FLIGHT = 256;
+
+    private record Request(long callId, long term, long sentAt) {}
+
+    private record Accepted(long term, long sentAt) {}
+
+    private final @Nullable Request[] requests = new Request[IN_FLIGHT];
+    private Optional<Accepted> newest = Optional.empty();
+
+    /** The request is about to be sent. */
+    synchronized void sending(AppendEntriesRequestProto request, long now) {
+        long callId = request.getServerRequest().getCallId();
+        requests[slot(callId)] = new Request(callId, request.getLeaderTerm(), now);
+    }
+
+    /** A follower whose log does not match accepts the leader all the same. */
+    synchronized void received(AppendEntriesReplyProto reply) {
+        long callId = reply.getServerReply().getCallId();
+        Request request = requests[slot(callId)];
+        if (request != null
+                && request.callId == callId
+                && reply.getResult() != AppendResult.NOT_LEADER) {
+            accepted(request.term, request.sentAt);
+        }
+    }
+
+    /** The follower has accepted a request that was sent at that time. */
+    synchronized void accepted(long term, long sentAt) {
+        if (!acceptedSince(term, sentAt)) {
+            newest = Optional.of(new Accepted(term, sentAt));
+        }
+    }
+
+    synchronized boolean acceptedSince(long term, long since) {
+        return newest.filter(last -> last.term == term && last.sentAt - since >= 0).isPresent();
+    }
+
+    private static int slot(long callId) {
+        return Math.floorMod(callId, IN_FLIGHT);
+    }
+}
