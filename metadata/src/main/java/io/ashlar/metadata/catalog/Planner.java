@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.TablesView;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,7 @@ public final class Planner {
             case Command.GrowVolume c -> GrowthPlans.grow(tables, group.observed(), c);
             case Command.ConfigureVolume c -> PolicyPlans.configure(tables, group.observed(), c);
             case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, group.observed(), c);
-            case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, c);
+            case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, group, c);
             case Command.DeleteSnapshot c -> SnapshotPlans.delete(tables, c);
             case Command.AdvanceSnapshot c -> SnapshotGroups.advance(tables, c);
             case Command.GiveUpSnapshot c -> SnapshotGroups.giveUp(tables, c);

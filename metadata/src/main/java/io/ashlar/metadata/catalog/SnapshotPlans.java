@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,7 +194,7 @@ final class SnapshotPlans {
         }
     }
 
-    static Plan taken(TablesView tables, Command.SnapshotTaken c) {
+    static Plan taken(TablesView tables, GroupState group, Command.SnapshotTaken c) {
         SnapshotRow row =
                 tables.snapshots()
                         .get(new SnapshotKey(c.volume(), c.snapshot()))
@@ -218,7 +219,41 @@ final class SnapshotPlans {
                     "snapshot '%s@%s' was not cut in all extents that the volume had when it was asked for"
                             .formatted(volume.name(), row.name()));
         }
+        if (volume.sizeBytes() != row.sizeBytes()) {
+            return takenAfterGrowth(tables, group, volume, row, c);
+        }
         return new Proposed(new Event.SnapshotTaken(c.volume(), c.snapshot(), c.epoch(), c.cuts()));
+    }
+
+    /**
+     * A snapshot has the size of the epoch that took it. With the planned size it would hide writes
+     * that precede its snapshot point, and no later list of changes would have them either.
+     */
+    private static Plan takenAfterGrowth(
+            TablesView tables,
+            GroupState group,
+            VolumeRow volume,
+            SnapshotRow row,
+            Command.SnapshotTaken c) {
+        // The tables do not record the size of an epoch during which the volume changed. That epoch
+        // is about to end, and the next one takes the snapshot.
+        if (volume.grownIn() == c.epoch() || c.cuts().size() != volume.extents().size()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' has grown since snapshot '%s' was planned, and epoch %d may not have the new size"
+                            .formatted(volume.name(), row.name(), c.epoch()));
+        }
+        Event taken =
+                new Event.SnapshotTaken(
+                        c.volume(), c.snapshot(), c.epoch(), c.cuts(), volume.sizeBytes());
+        if (tables.tally().level() >= taken.level() || group.knows(taken.level())) {
+            return new Proposed(taken);
+        }
+        return new Proposed(
+                new Event.SnapshotGivenUp(
+                        c.volume(),
+                        c.snapshot(),
+                        "the volume grew meanwhile, and not all metadata peers are known to support that; create the snapshot again"));
     }
 
     /** A volume may grow before its coordinator knows, and before a snapshot is taken. */

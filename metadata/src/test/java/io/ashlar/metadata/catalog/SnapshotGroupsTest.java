@@ -7,6 +7,7 @@ import static io.ashlar.metadata.catalog.Cluster.cuts;
 import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,13 +24,15 @@ import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotGroup.Stage;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 /** Snapshots of several volumes at one instant. */
 class SnapshotGroupsTest {
@@ -132,6 +135,24 @@ class SnapshotGroupsTest {
                 catalog.ask(new Query.AwaitSnapshots(data.id(), Stage.CUT)));
         catalog.submit(new Command.DeleteSnapshot("data", "s1"));
         assertEquals(List.of(true), taken(), "one by one from now on");
+    }
+
+    @Test
+    void aVolumeThatGrowsWhileTheGroupWaitsIsTakenWithItsNewSize() {
+        advanced(data, Stage.READY);
+        catalog.submit(new Command.GrowVolume(data.volume(), 2 * GIB));
+        acquire(2, "data");
+        for (Stage stage : List.of(Stage.READY, Stage.HOLDING)) {
+            advanced(data, stage);
+            advanced(log, stage);
+        }
+        catalog.submit(cut(data));
+        catalog.submit(cut(log));
+
+        assertEquals(List.of(true, true), taken());
+        assertEquals(
+                List.of(2 * GIB, GIB),
+                catalog.tables().snapshots().rows().stream().map(SnapshotRow::sizeBytes).toList());
     }
 
     @Test

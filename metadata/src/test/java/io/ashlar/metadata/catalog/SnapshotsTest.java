@@ -8,6 +8,7 @@ import static io.ashlar.metadata.catalog.Cluster.holder;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,6 +26,10 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.MemoryTables;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +37,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 class SnapshotsTest {
 
@@ -256,6 +259,50 @@ class SnapshotsTest {
                 new Command.SnapshotTaken(before.id(), monday.id(), epoch, cuts(before, epoch, 77));
         assertEquals(ErrorCode.CONFLICT, refused(small).code());
         assertEquals(new Answer.Done(), catalog.submit(taken(monday, "db", epoch)));
+    }
+
+    @Test
+    void hasTheSizeOfTheEpochThatTookItAndSoHasItsClone() {
+        SnapshotRow monday = planned(1, "db@monday").getFirst();
+        catalog.submit(new Command.GrowVolume(monday.volume(), 21 * GIB));
+
+        Command word = taken(monday, "db", acquire(1, "db"));
+        assertEquals(new Answer.Done(), catalog.submit(word));
+        assertEquals(new Answer.Done(), catalog.submit(word), "a repetition");
+
+        assertEquals(21 * GIB, shown("db").getFirst().sizeBytes());
+        Command clone =
+                new Command.CloneSnapshot(
+                        new UUID(0xC, 1), "db", "monday", "copy", 0, volume("db").policy());
+        assertEquals(21 * GIB, view(catalog.submit(clone)).volume().sizeBytes());
+    }
+
+    @Test
+    void isLeftToTheNextEpochIfTheVolumeGrowsDuringThisOne() {
+        SnapshotRow monday = planned(1, "db@monday").getFirst();
+        catalog.submit(new Command.GrowVolume(monday.volume(), 21 * GIB));
+        long epoch = acquire(1, "db");
+        catalog.submit(new Command.GrowVolume(monday.volume(), 22 * GIB));
+
+        assertEquals(ErrorCode.CONFLICT, refused(taken(monday, "db", epoch)).code());
+
+        assertEquals(new Answer.Done(), catalog.submit(taken(monday, "db", acquire(2, "db"))));
+        assertEquals(22 * GIB, shown("db").getFirst().sizeBytes());
+    }
+
+    @Test
+    void isGivenUpAfterGrowthIfAMetadataPeerCannotRecordTheSize() {
+        SnapshotRow monday = planned(1, "db@monday").getFirst();
+        catalog.submit(new Command.GrowVolume(monday.volume(), 21 * GIB));
+        Command word = taken(monday, "db", acquire(1, "db"));
+        String peer = "m1@10.0.0.1:7101";
+        Observed observed = new Observed(Cluster.able(catalog.tables()), Set.of(), Map.of(peer, 6));
+        GroupState group = new GroupState(List.of(peer), "m1", 9, Duration.ofSeconds(2), observed);
+
+        Plan plan = Planner.plan(catalog.tables(), group, word);
+
+        assertInstanceOf(
+                Event.SnapshotGivenUp.class, assertInstanceOf(Plan.Proposed.class, plan).event());
     }
 
     @Test

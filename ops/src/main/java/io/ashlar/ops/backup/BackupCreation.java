@@ -7,6 +7,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +91,7 @@ final class BackupCreation {
         try (BulkClient volume = source.open();
                 ChunkReader chunks = new ChunkReader(volume, store.form(), this::take)) {
             if (since.isPresent()) {
-                source.changes(since.get(), chunks::add);
+                source.changes(since.get(), base.orElseThrow().size(), chunks::add);
             } else {
                 source.data(chunks::add);
             }

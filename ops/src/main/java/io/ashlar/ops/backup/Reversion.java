@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.ops.attach.BulkClient;
+
 import java.util.Arrays;
 
 /** Gives a volume back what an earlier snapshot shows, where it has changed since. */
@@ -32,6 +33,7 @@ public final class Reversion {
             Reversion reversion = new Reversion(volume, then);
             now.changes(
                     SnapshotMark.of(before.snapshot()),
+                    before.snapshot().sizeBytes(),
                     run -> {
                         for (long at = run.offset(); at < run.end(); at += PIECE_BYTES) {
                             long from = at;

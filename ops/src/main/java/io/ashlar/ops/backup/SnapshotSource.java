@@ -1,11 +1,15 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
+
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -79,10 +83,14 @@ public final class SnapshotSource {
 
     /** What has data, in order; all else is zeros. */
     void data(Consumer<Changed> use) {
+        data(0, snapshot.sizeBytes(), use);
+    }
+
+    private void data(long from, long end, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         survey(
-                0,
-                snapshot.sizeBytes(),
+                from,
+                end,
                 ALLOCATION,
                 (at, run) -> {
                     if ((run.flags() & ZERO) == 0) {
@@ -110,6 +118,43 @@ public final class SnapshotSource {
                     });
         }
         joined.end();
+    }
+
+    /**
+     * The same for an earlier snapshot of known size. All data beyond that size counts as changed,
+     * whenever it was written: earlier releases recorded too small a size for a snapshot whose
+     * volume grew while it was planned.
+     */
+    public void changes(SnapshotMark since, long earlierBytes, Consumer<Changed> use) {
+        Deque<Changed> beyond = new ArrayDeque<>();
+        // Extents that the mark does not name count as changed anyway.
+        long marked = (since.first() + since.places().size()) * view.volume().extentBytes();
+        long end = Math.min(snapshot.sizeBytes(), marked);
+        if (earlierBytes < end) {
+            data(earlierBytes - earlierBytes % Blocks.SIZE, end, beyond::add);
+        }
+        Joined joined = new Joined(use);
+        changes(
+                since,
+                run -> {
+                    takeBelow(run.offset(), beyond, joined::add);
+                    takeBelow(run.end(), beyond, _ -> {});
+                    joined.add(run);
+                });
+        beyond.forEach(joined::add);
+        joined.end();
+    }
+
+    /** Removes all bytes below {@code end} from ordered runs, and passes them to {@code use}. */
+    private static void takeBelow(long end, Deque<Changed> runs, Consumer<Changed> use) {
+        while (!runs.isEmpty() && runs.getFirst().offset() < end) {
+            Changed run = runs.removeFirst();
+            if (run.end() > end) {
+                runs.addFirst(new Changed(end, run.end() - end, run.data()));
+            }
+            use.accept(
+                    new Changed(run.offset(), Math.min(run.end(), end) - run.offset(), run.data()));
+        }
     }
 
     private interface Visitor {

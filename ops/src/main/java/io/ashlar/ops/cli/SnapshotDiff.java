@@ -13,6 +13,7 @@ import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.report.SnapshotDiffReport;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,12 +44,14 @@ final class SnapshotDiff {
                                         ErrorCode.INVALID,
                                         "name the snapshot to compare a mark with: VOLUME@NAME"));
         SnapshotSource source = source(later);
-        SnapshotMark since =
-                SnapshotMark.isMeant(from) ? mark(from) : SnapshotMark.of(earlier(from, source));
+        Optional<SnapshotRow> named =
+                SnapshotMark.isMeant(from) ? Optional.empty() : Optional.of(earlier(from, source));
+        SnapshotMark since = named.map(SnapshotMark::of).orElseGet(() -> mark(from));
         checkOrder(from, since, source);
         List<SnapshotDiffReport.Run> runs = new ArrayList<>();
         source.changes(
                 since,
+                named.orElse(source.snapshot()).sizeBytes(), // a mark has no size
                 run ->
                         runs.add(
                                 new SnapshotDiffReport.Run(

@@ -5,20 +5,34 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Random;
-import java.util.stream.Stream;
+
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.SnapshotSource;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 
 /** Volumes are saved to a directory and come back as they were. */
 @ExtendWith(OnSharedCluster.class)
@@ -95,6 +109,34 @@ class BackupIT {
         backup("restore", "db", "--to", "new");
         io("new", "read -P 1 0 4k", "read -P 3 4k 4k", "read -P 1 8k 8184k");
         io("new", "read -P 0 200M 512k", "read -P 2 205312k 512k");
+    }
+
+    /** Earlier releases recorded such a size if the volume grew while the snapshot was planned. */
+    @Test
+    void aBaseWhoseSnapshotWasRecordedTooSmallHidesNothing() {
+        cluster.ashlar("snapshot", "create", "db@first");
+        String group = cluster.env().get("metadata").asText();
+        try (MetadataClient metadata = RaftMetadataClient.connect(group);
+                Backups backups = Backups.open(store.toString(), Optional.empty())) {
+            VolumeView view = ((Answer.Volume) metadata.ask(new Query.ShowVolume("db"))).view();
+            BulkExport export =
+                    new BulkExport(
+                            List.of(cluster.nbd("server-1")),
+                            "db@first",
+                            Optional.empty(),
+                            () -> {},
+                            BulkExport.PATIENCE);
+            SnapshotRow small = view.snapshots().getFirst().withSize(4 << 20);
+            ClusterId id = ((Answer.Status) metadata.ask(new Query.ShowStatus())).cluster();
+            backups.create(id, new SnapshotSource(view, small, export), "first", _ -> {});
+        }
+        io("db", "write -P 3 5M 4k", "discard 6M 1M", "flush");
+
+        cluster.ashlar("backup", "create", "db", "--store", store.toString());
+        cluster.ashlar("backup", "restore", "db", "--to", "new", "--store", store.toString());
+
+        io("new", "read -P 1 0 5M", "read -P 3 5M 4k", "read -P 1 5124k 1020k");
+        io("new", "read -P 0 6M 1M", "read -P 1 7M 1M", "read -P 2 200M 1M");
     }
 
     @Test
