@@ -8,6 +8,7 @@ import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.Together;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -201,9 +202,14 @@ public final class ByteAccess {
                 volume.write(first + at, blocks.slice(at, count), false, all.part()));
     }
 
-    /** Makes every acknowledged write durable. */
+    /** Makes every acknowledged write durable. For clients only: it reports a loss (P5). */
     public void flush(Reply<Done> reply) {
         volume.flush(reply);
+    }
+
+    /** The same for the server's own writes: no client learns of a loss by it. */
+    void flushInternal(Reply<Done> reply) {
+        volume.flushExtents(reply);
     }
 
     /**

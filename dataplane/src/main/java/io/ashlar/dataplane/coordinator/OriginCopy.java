@@ -4,6 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+
 import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -124,7 +125,7 @@ public final class OriginCopy {
             pause(START_AGAIN);
         } else {
             underWay = true;
-            volume.flush(
+            volume.flushInternal(
                     new Next<>(_ -> {
                         pause(LOOK_AGAIN);
                         copied.run();

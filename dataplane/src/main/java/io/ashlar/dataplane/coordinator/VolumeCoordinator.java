@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -267,7 +268,7 @@ public final class VolumeCoordinator {
      * to flush stay idle. A later coordinator may have more to flush: any one extent rules that
      * out.
      */
-    private void flushExtents(Reply<Done> reply) {
+    void flushExtents(Reply<Done> reply) {
         List<ExtentCoordinator> dirty = new ArrayList<>();
         for (ExtentCoordinator extent : extents) {
             if (extent.needsFlush()) {

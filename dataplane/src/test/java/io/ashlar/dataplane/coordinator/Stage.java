@@ -31,6 +31,7 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,6 +117,17 @@ final class Stage implements CoordinatorPort {
     static Stage cloneOf(BlockSource origin) {
         return new Stage(
                 List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(A, B), Optional.of(origin), 2);
+    }
+
+    /** The same after a lossy activation that no client has been told of. */
+    static Stage cloneAfterLoss(BlockSource origin) {
+        Stage stage =
+                new Stage(
+                        List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(), Optional.of(origin), 2);
+        stage.row = stage.row.withHistory(stage.row.history(), 1);
+        List.of(A, B).forEach(stage::linkReturns);
+        stage.pass(25);
+        return stage;
     }
 
     /** Both mirrors are in sync, and only the servers of some can be reached. */

@@ -1,0 +1,110 @@
+package io.ashlar.dataplane.coordinator;
+
+import static io.ashlar.dataplane.coordinator.Stage.A;
+import static io.ashlar.dataplane.coordinator.Stage.B;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Command;
+
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Only a client's flush reports lost writes (P5). The volume is a clone of an empty snapshot. */
+final class LossReportTest implements BlockSource {
+
+    private final Stage stage = Stage.cloneAfterLoss(this);
+
+    @Override
+    public void read(long first, int count, Reply<Payload> reply) {
+        reply.done(Payload.zeros(count));
+    }
+
+    @Override
+    public void survey(long first, int count, Reply<byte[]> reply) {
+        reply.done(new byte[count]);
+    }
+
+    /** Both mirrors answer every request, for a few rounds. */
+    private void serve() {
+        for (int round = 0; round < 8; round++) {
+            stage.pass(25);
+            for (MirrorId mirror : List.of(A, B)) {
+                stage.taken(mirror).forEach(request -> answer(mirror, request));
+            }
+        }
+    }
+
+    private void answer(MirrorId mirror, MirrorRequest request) {
+        switch (request) {
+            case MirrorRequest.ListChanged list ->
+                    stage.reply(mirror, new MirrorReply.Changed(list.id(), new BlockSet()));
+            case MirrorRequest.ListCuts list ->
+                    stage.reply(mirror, new MirrorReply.Cuts(list.id(), List.of(), 0));
+            case MirrorRequest.Write write ->
+                    stage.reply(
+                            mirror,
+                            new MirrorReply.Written(write.record().position().seq(), 1L << 40));
+            case MirrorRequest.Flush flush ->
+                    stage.reply(mirror, new MirrorReply.Flushed(flush.id()));
+            default -> {}
+        }
+    }
+
+    private boolean recordedAsReported() {
+        stage.pass(70_000);
+        return stage.proposals().stream().anyMatch(Command.RecordLossTold.class::isInstance);
+    }
+
+    @Test
+    void aClientsFlushReportsTheLoss() {
+        Stage.Outcome flush = stage.flush();
+        serve();
+
+        assertEquals("done", flush.toString());
+        assertTrue(recordedAsReported());
+    }
+
+    @Test
+    void theCopyOfTheOriginDoesNot() {
+        AtomicBoolean copied = new AtomicBoolean();
+        CopyBudget budget = new CopyBudget(1 << 30, stage.now());
+        new OriginCopy(stage.bytes(), Blocks.SIZE, budget, stage::now, () -> copied.set(true))
+                .tick();
+        serve();
+
+        assertTrue(copied.get());
+        assertFalse(recordedAsReported());
+    }
+
+    @Test
+    void aSnapshotDoesNot() {
+        stage.plan(new SnapshotId(4));
+        serve();
+
+        assertInstanceOf(Command.SnapshotTaken.class, stage.told().getFirst());
+        assertFalse(recordedAsReported());
+    }
+
+    @Test
+    void aWriteWithFuaDoesNot() {
+        Stage.Outcome write = stage.writeThrough(0);
+        serve();
+
+        assertEquals("done", write.toString());
+        assertFalse(recordedAsReported());
+    }
+}
