@@ -49,7 +49,16 @@ public final class Backoff {
     /** Counts a failure, and returns the delay before the next attempt. */
     public Duration next() {
         ceilingNanos = Math.clamp(2 * ceilingNanos, firstNanos, limitNanos);
-        return Duration.ofNanos((long) (ceilingNanos * (1 + random.getAsDouble()) / 2));
+        return jitter(ceilingNanos, random.getAsDouble());
+    }
+
+    /** A random delay in the upper half below a ceiling, for loops with a schedule of their own. */
+    public static Duration jitter(Duration ceiling) {
+        return jitter(ceiling.toNanos(), ThreadLocalRandom.current().nextDouble());
+    }
+
+    private static Duration jitter(long ceilingNanos, double random) {
+        return Duration.ofNanos((long) (ceilingNanos * (1 + random) / 2));
     }
 
     /** Counts a failure at this time. */

@@ -1,12 +1,7 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.TlsFiles;
-import java.io.IOException;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -20,6 +15,13 @@ import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
 /**
  * A client's way to the group, through any peer that it ever heard of. Ratis' client alone would
  * give up at a peer that is no member yet, and forget all peers but those of the group as it was
@@ -29,9 +31,12 @@ final class AnyPeer implements RaftClientRpc {
 
     private final RaftClientRpc way;
     private final Map<RaftPeerId, RaftPeer> heardOf = new ConcurrentHashMap<>();
+    private final Runnable sending;
     private volatile boolean closed;
 
-    AnyPeer(ClientId client, RaftProperties properties, Optional<TlsFiles> tls) {
+    /** Calls {@code sending} before each attempt. */
+    AnyPeer(ClientId client, RaftProperties properties, Optional<TlsFiles> tls, Runnable sending) {
+        this.sending = sending;
         this.way = new GrpcFactory(Settings.parameters(tls)).newRaftClientRpc(client, properties);
     }
 
@@ -40,6 +45,7 @@ final class AnyPeer implements RaftClientRpc {
         if (closed) { // Ratis would log a stack trace for each caller
             throw new AlreadyClosedException("the client is closed");
         }
+        sending.run();
         try {
             RaftClientReply reply = way.sendRequest(request);
             Optional<NotLeaderException> elsewhere =

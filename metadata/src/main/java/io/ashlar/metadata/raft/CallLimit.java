@@ -1,13 +1,14 @@
 package io.ashlar.metadata.raft;
 
-import java.time.Duration;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.exceptions.ReadException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.util.TimeDuration;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Retries within the time limit of the call that this thread has begun: Ratis consults its policy
@@ -46,6 +47,15 @@ final class CallLimit implements RetryPolicy {
         return clock.getAsLong() - deadline.get() >= 0;
     }
 
+    /** What is left of this thread's call; negative when it is over. */
+    long remainingNanos() {
+        return deadline.get() - clock.getAsLong();
+    }
+
+    long now() {
+        return clock.getAsLong();
+    }
+
     /** Somebody has answered, on whatever thread. */
     void answered() {
         if (silentSince.isPresent()) {
@@ -58,16 +68,18 @@ final class CallLimit implements RetryPolicy {
         return silentSince.isPresent();
     }
 
-    private TimeDuration pause() {
+    /** Grows by a sixteenth with each retry: doubling would overshoot the end of an election. */
+    Duration retryInterval() {
         long now = clock.getAsLong();
-        OptionalLong since = silentSince;
-        if (since.isEmpty()) {
-            since = OptionalLong.of(now);
-            silentSince = since;
+        return Duration.ofNanos(
+                Math.clamp((now - silentSince.orElse(now)) / PART, SHORTEST, LONGEST));
+    }
+
+    private TimeDuration pause() {
+        if (silentSince.isEmpty()) {
+            silentSince = OptionalLong.of(clock.getAsLong());
         }
-        return TimeDuration.valueOf(
-                Math.clamp((now - since.getAsLong()) / PART, SHORTEST, LONGEST),
-                TimeUnit.NANOSECONDS);
+        return TimeDuration.valueOf(retryInterval().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -66,6 +66,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final Halt halt;
     private final ChangeMetrics changes = new ChangeMetrics();
     private final PatientAnswers patient = new PatientAnswers(this::read);
+    private final ListQueries lists = new ListQueries();
     private final TableCopies copies;
     private final ReplayBound replay = new ReplayBound();
 
@@ -292,6 +293,10 @@ final class CatalogStateMachine extends BaseStateMachine {
             if (ask instanceof Ask.Of(Query.CopyTables query) && leads) {
                 return copies.part(query).thenApply(answer -> message(new Reply.Answered(answer)));
             }
+            if (ask instanceof Ask.Of(Query query) && ListQueries.takes(query) && leads) {
+                return lists.submit(() ->
+                        message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
+            }
             reply = leads || ask instanceof Ask.Abilities ? reply(ask) : new Reply.Elsewhere();
         } catch (StorageException e) {
             reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
@@ -371,6 +376,7 @@ final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public void close() {
+        lists.close();
         copies.close();
         tables.close();
     }

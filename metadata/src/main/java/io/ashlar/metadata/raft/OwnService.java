@@ -1,7 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
@@ -10,6 +8,9 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
+
+import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** Offers {@link ByteStreams} on the port of Ratis, with its TLS. */
 final class OwnService implements ServerCallExecutorSupplier {
@@ -28,7 +29,11 @@ final class OwnService implements ServerCallExecutorSupplier {
                         .addMethod(ByteStreams.APPEND, new StreamedHeartbeats(this::server))
                         .build();
         GrpcConfigKeys.Server.setServicesCustomizer(
-                parameters, (builder, _) -> builder.addService(service).callExecutor(this));
+                parameters,
+                (builder, _) ->
+                        builder.addService(service)
+                                .intercept(new AbandonedRequests())
+                                .callExecutor(this));
         return parameters;
     }
 

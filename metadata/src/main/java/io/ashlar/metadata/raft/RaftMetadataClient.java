@@ -1,9 +1,13 @@
 package io.ashlar.metadata.raft;
 
+import com.codahale.metrics.Meter;
+
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -13,6 +17,16 @@ import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.raft.RequestGate.Kind;
+
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -24,13 +38,6 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.client.RaftClient;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
  * The metadata group as seen from anywhere: finds the leader, follows it, and repeats what a leader
@@ -44,15 +51,22 @@ public final class RaftMetadataClient implements MetadataClient {
     /** How often a command is planned anew because others got in between. */
     private static final int PLANS = 64;
 
+    /** Between the rounds of a read that the located leader does not answer. */
+    private static final Duration FIRST_RETRY = Duration.ofMillis(10);
+
+    private static final Duration LONGEST_RETRY = Duration.ofMillis(250);
+
     private static final Message LOCATE = message(QueryCodec.toBytes(new Ask.Locate()));
 
     private final List<HostPort> peers;
     private final CallLimit limit;
+    private final RequestGate gate;
     private final AnyPeer anyPeer;
     private final RaftClient client;
     private final Heartbeats heartbeats;
     private final Batches<Command> writes = new Batches<>(this::write);
     private final Batches<Ask> reads = new Batches<>(this::readAll);
+    private volatile Optional<Meter> requests = Optional.empty();
 
     /** A client that talks plainly. */
     public RaftMetadataClient(List<HostPort> peers, Duration limit) {
@@ -68,8 +82,10 @@ public final class RaftMetadataClient implements MetadataClient {
     public RaftMetadataClient(List<HostPort> peers, Duration limit, Optional<TlsFiles> tls) {
         this.peers = List.copyOf(peers);
         this.limit = new CallLimit(limit);
+        this.gate = new RequestGate(this.limit);
         ClientId id = ClientId.randomId();
-        this.anyPeer = new AnyPeer(id, Settings.client(), tls);
+        this.anyPeer =
+                new AnyPeer(id, Settings.client(), tls, () -> requests.ifPresent(Meter::mark));
         this.heartbeats =
                 new Heartbeats(tls, Heartbeats.PATIENCE, Calm.BEFORE_REST, this.limit::isSilent);
         this.client =
@@ -78,7 +94,7 @@ public final class RaftMetadataClient implements MetadataClient {
                         .setClientRpc(anyPeer)
                         .setProperties(Settings.client())
                         .setRaftGroup(Group.of(peers))
-                        .setRetryPolicy(this.limit)
+                        .setRetryPolicy(gate)
                         .build();
     }
 
@@ -100,6 +116,11 @@ public final class RaftMetadataClient implements MetadataClient {
     /** Loads the transport's native code ahead of its first use, so that a server starts sooner. */
     public static void link() {
         var _ = ByteStreams.channel("localhost:1", Optional.empty()); // a builder connects nowhere
+    }
+
+    /** Counts each request from now on, retries included, but for heartbeats on their stream. */
+    public void countIn(Metrics metrics) {
+        requests = Optional.of(metrics.registry().meter("metadata.client.requests"));
     }
 
     @Override
@@ -169,7 +190,10 @@ public final class RaftMetadataClient implements MetadataClient {
         Message message = message(BatchCodec.ofCommands(commands));
         while (true) {
             try {
-                return BatchCodec.replies(content(client.io().send(message)), commands.size());
+                RaftClientReply reply = gate.call(Kind.ORDINARY, () -> client.io().send(message));
+                ByteBuffer replies = content(reply);
+                gate.answered();
+                return BatchCodec.replies(replies, commands.size());
             } catch (StateMachineException e) {
                 if (e.getCause() instanceof Unchanged) {
                     return Collections.nCopies(commands.size(), new Reply.Unchanged());
@@ -195,31 +219,47 @@ public final class RaftMetadataClient implements MetadataClient {
     /** Reads at the leader: a peer that only follows says so, and then it is located first. */
     private List<Reply> readAll(List<Ask> asks) {
         Message message = message(BatchCodec.ofAsks(asks));
-        while (true) {
+        Kind kind = kindOf(asks.getFirst());
+        Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
+        for (int round = 0; ; round++) {
+            IOException failure;
             try {
-                List<Reply> replies =
-                        BatchCodec.answers(content(client.io().sendReadOnly(message)));
+                RaftClientReply reply = gate.call(kind, () -> client.io().sendReadOnly(message));
+                List<Reply> replies = BatchCodec.answers(content(reply));
                 if (!(replies.getFirst() instanceof Reply.Elsewhere)) {
+                    gate.answered();
                     return replies;
                 }
+                failure = new IOException("the peer that answered does not lead");
             } catch (IOException e) {
-                if (limit.over()) {
-                    throw unavailable(e);
-                }
+                failure = e;
+            }
+            if (limit.over()) {
+                throw unavailable(failure);
+            }
+            if (round > 0) { // a leader can be located and still refuse reads
+                LockSupport.parkNanos(backoff.next().toNanos());
             }
             try {
-                client.io().sendReadOnlyNonLinearizable(LOCATE);
+                var _ = gate.call(kind, () -> client.io().sendReadOnlyNonLinearizable(LOCATE));
             } catch (IOException e) {
                 throw unavailable(e);
             }
         }
     }
 
-    private ByteBuffer content(RaftClientReply reply) throws IOException {
+    private static Kind kindOf(Ask ask) {
+        return switch (ask) {
+            case Ask.Of(Query.Heartbeat _) -> Kind.HEARTBEAT;
+            case Ask.Of(Query.AwaitSnapshots _) -> Kind.LONG_POLL;
+            case Ask.Of _, Ask.Decide _, Ask.Locate _, Ask.Abilities _ -> Kind.ORDINARY;
+        };
+    }
+
+    private static ByteBuffer content(RaftClientReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException("the metadata group refused", reply.getException());
         }
-        limit.answered();
         return reply.getMessage().getContent().asReadOnlyByteBuffer();
     }
 
@@ -260,6 +300,8 @@ public final class RaftMetadataClient implements MetadataClient {
             client.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            gate.close();
         }
     }
 }

@@ -1,9 +1,7 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.TlsFiles;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.Parameters;
@@ -14,11 +12,19 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
 /** What differs from Ratis' defaults, and why (metadata/README.md has the measurements). */
 final class Settings {
 
     /** Bounds one log entry; the largest event is a volume of 4,096 extents. */
     static final SizeInBytes ENTRY = SizeInBytes.valueOf("4MB");
+
+    /** How long a client waits for the reply to one attempt. */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     private Settings() {}
 
@@ -100,7 +106,7 @@ final class Settings {
     static RaftProperties client() {
         RaftProperties p = new RaftProperties();
         // A stopped leader costs one of these; with the default of 3 s a fail-over takes 9.5 s.
-        RaftClientConfigKeys.Rpc.setRequestTimeout(p, millis(1000));
+        RaftClientConfigKeys.Rpc.setRequestTimeout(p, millis((int) REQUEST_TIMEOUT.toMillis()));
         return p;
     }
 
