@@ -10,12 +10,14 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.DefaultJoranConfigurator;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
+
 import java.util.List;
 
 /**
  * What is logged, and how; in code, because reading XML would delay each start. Commands print
  * results and one-line errors, nothing else; the launcher sets {@code ashlar.log=INFO} for daemons.
- * A file named by {@code logback.configurationFile} replaces all of it.
+ * Repeated lines are rate-limited, those of libraries included. A file named by {@code
+ * logback.configurationFile} replaces all of it.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String LINE =
@@ -43,7 +45,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
         Logger root = logs.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(level("ashlar.log"));
-        root.addAppender(standardError(logs));
+        RateLimitedAppender limited = new RateLimitedAppender(standardError(logs));
+        limited.setContext(logs);
+        limited.start();
+        root.addAppender(limited);
         logs.getLogger("org.apache.ratis").setLevel(level("ashlar.log.ratis"));
         for (String name : RATIS_CALLS) {
             logs.getLogger(name).setLevel(level("ashlar.log.ratis.calls"));

@@ -3,13 +3,14 @@ package io.ashlar.ops.daemon;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** What a process of ours logs, as Logback finds it set up. */
 class LogSetupTest {
@@ -23,6 +24,9 @@ class LogSetupTest {
             LoggerFactory.getLogger("org.apache.ratis.Log").info("a step");
             LoggerFactory.getLogger("org.apache.ratis.Log").warn("trouble");
             LoggerFactory.getLogger("org.apache.ratis.grpc.Call").warn("a call");
+            for (int i = 0; i < Integer.getInteger("repeats", 0); i++) {
+                LoggerFactory.getLogger("io.grpc.Stream").warn("stream {} broke", i);
+            }
         }
     }
 
@@ -52,6 +56,11 @@ class LogSetupTest {
         assertEquals(2, lines.size(), lines::toString);
         assertTrue(lines.get(0).matches(time + "INFO  Daemon ours"), lines::toString);
         assertTrue(lines.get(1).matches(time + "WARN  Log trouble"), lines::toString);
+    }
+
+    @Test
+    void repeatedLinesOfLibrariesAreRateLimited() throws Exception {
+        assertEquals(RepeatedLines.MAX_LINES, logged("-Dashlar.log=WARN", "-Drepeats=1000").size());
     }
 
     @Test
