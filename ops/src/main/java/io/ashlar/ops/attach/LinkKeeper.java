@@ -1,17 +1,20 @@
 package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.common.time.Backoff;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 /**
- * Decides to which server the next connection goes, and when. Pure; times are readings of one
- * monotonic clock in nanoseconds.
+ * Decides to which server the next connection goes, and when. Pure but for jitter; times are
+ * readings of one monotonic clock in nanoseconds.
  *
  * <p>When connections die, their server is the last to be tried again: if its process ended, any
- * other serves the volume at once. After each round without success it rests.
+ * other serves the volume at once. After each round without success it pauses: briefly while a
+ * fail-over may be in progress, then with backoff.
  *
  * <p>Connections that were replaced may lead to a volume that has grown. The driver is told when
  * all are alive and it has had the time to send again what the dead ones owed: a change of size
@@ -37,6 +40,11 @@ final class LinkKeeper {
     /** After a round without success. */
     static final Duration REST = Duration.ofMillis(250);
 
+    /** So many rounds in a row are followed by {@link #REST}: longer than a fail-over takes. */
+    static final int QUICK_ROUNDS = 20;
+
+    static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+
     /** The driver says that a connection died a moment before it would take another. */
     static final Duration SECOND_LOOK = Duration.ofSeconds(1);
 
@@ -46,6 +54,8 @@ final class LinkKeeper {
     private final int links;
     private final Duration settling;
     private final List<HostPort> servers;
+    private final Backoff backoff = new Backoff(REST.plus(REST), LONGEST_PAUSE);
+    private int failedRounds;
     private int dead;
     private int failures;
     private boolean looked;
@@ -72,6 +82,8 @@ final class LinkKeeper {
         if (dead == 0) {
             Collections.rotate(servers, -1);
             failures = 0;
+            failedRounds = 0;
+            backoff.reset();
         }
         looked = false;
         sizeUnsure = true;
@@ -123,7 +135,7 @@ final class LinkKeeper {
         Collections.rotate(servers, -1);
         failures++;
         if (failures % servers.size() == 0) {
-            notBefore = now + REST.toNanos();
+            notBefore = now + (++failedRounds <= QUICK_ROUNDS ? REST : backoff.next()).toNanos();
         }
     }
 

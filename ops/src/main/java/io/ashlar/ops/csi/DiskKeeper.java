@@ -1,21 +1,25 @@
 package io.ashlar.ops.csi;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives a device another connection whenever one dies, in a thread of its own. */
 final class DiskKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskKeeper.class);
 
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(20);
 
     private final NbdDevice device;
     private final BooleanSupplier needed;
@@ -53,7 +57,10 @@ final class DiskKeeper {
                 .name("keep-" + device)
                 .start(() -> {
                     if (failed(first)) {
-                        insist(() -> failed(this::keep), needed, PAUSE);
+                        insist(
+                                () -> failed(this::keep),
+                                needed,
+                                new Backoff(FIRST_RETRY, LONGEST_RETRY));
                     }
                 });
     }
@@ -79,9 +86,9 @@ final class DiskKeeper {
     }
 
     /** Tries again after each pause until it does not fail, or there is no need any more. */
-    static void insist(BooleanSupplier fails, BooleanSupplier needed, Duration pause) {
+    static void insist(BooleanSupplier fails, BooleanSupplier needed, Backoff backoff) {
         do {
-            LockSupport.parkNanos(pause.toNanos());
+            LockSupport.parkNanos(backoff.next().toNanos());
         } while (needed.getAsBoolean() && fails.getAsBoolean());
     }
 }

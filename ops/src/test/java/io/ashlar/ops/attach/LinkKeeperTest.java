@@ -8,9 +8,12 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.ops.attach.LinkKeeper.Offer;
 import io.ashlar.ops.attach.LinkKeeper.Resize;
 import io.ashlar.ops.attach.LinkKeeper.Wait;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
 
 class LinkKeeperTest {
 
@@ -146,5 +149,26 @@ class LinkKeeperTest {
         keeper.notNeeded(NOW);
 
         assertEquals(new Resize(), keeper.next(NOW + LIMIT.toNanos() * 2));
+    }
+
+    @Test
+    void backsOffInALongOutageAndIsQuickAgainInTheNext() {
+        keeper.died(1);
+        for (int round = 0; round < LinkKeeper.QUICK_ROUNDS; round++) {
+            assertEquals(LinkKeeper.REST, pauseAfterAFailedRound());
+        }
+        Duration late =
+                Stream.generate(this::pauseAfterAFailedRound).skip(5).findFirst().orElseThrow();
+        assertTrue(late.toMillis() >= LinkKeeper.LONGEST_PAUSE.toMillis() / 2, late::toString);
+        keeper.taken(NOW);
+        keeper.died(1);
+        assertEquals(LinkKeeper.REST, pauseAfterAFailedRound());
+    }
+
+    private Duration pauseAfterAFailedRound() {
+        do {
+            keeper.failed(NOW);
+        } while (!keeper.roundFailed());
+        return ((Wait) keeper.next(NOW)).time();
     }
 }

@@ -2,9 +2,12 @@ package io.ashlar.ops.csi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.common.time.Backoff;
+
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Test;
 
 class DiskKeeperTest {
 
@@ -12,14 +15,19 @@ class DiskKeeperTest {
 
     @Test
     void anOutageOfServersIsNotTheEnd() {
-        DiskKeeper.insist(() -> attempts.incrementAndGet() < 3, () -> true, Duration.ZERO);
+        DiskKeeper.insist(
+                () -> attempts.incrementAndGet() < 3,
+                () -> true,
+                new Backoff(Duration.ofNanos(1), Duration.ofNanos(1)));
         assertEquals(3, attempts.get());
     }
 
     @Test
     void aDeviceThatIsGoneIsLeftAlone() {
         DiskKeeper.insist(
-                () -> attempts.incrementAndGet() < 9, () -> attempts.get() < 2, Duration.ZERO);
+                () -> attempts.incrementAndGet() < 9,
+                () -> attempts.get() < 2,
+                new Backoff(Duration.ofNanos(1), Duration.ofNanos(1)));
         assertEquals(2, attempts.get());
     }
 }
