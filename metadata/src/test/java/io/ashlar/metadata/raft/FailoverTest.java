@@ -5,9 +5,11 @@ import static io.ashlar.metadata.catalog.Cluster.createVolume;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static io.ashlar.metadata.catalog.Cluster.view;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
@@ -18,17 +20,20 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a group does when peers leave and come back. */
 class FailoverTest {
@@ -169,23 +174,30 @@ class FailoverTest {
                 .orElseThrow();
     }
 
+    /** An earlier call with a long limit outlasts the short ones, and is answered in the end. */
     @Test
     void withoutAMajorityACallEndsAtItsLimit(@TempDir Path directory) {
         try (TestGroup group =
                         new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1)));
                 RaftMetadataClient client =
-                        new RaftMetadataClient(group.addresses(), Duration.ofSeconds(2))) {
+                        new RaftMetadataClient(group.addresses(), Duration.ofSeconds(2));
+                RaftMetadataClient waiting =
+                        new RaftMetadataClient(group.addresses(), Duration.ofMinutes(2))) {
             group.start("m1");
+            CompletableFuture<Answer> earlier =
+                    CompletableFuture.supplyAsync(
+                            () -> waiting.ask(new Query.ListVolumes()), Thread::startVirtualThread);
             for (Runnable call :
                     List.<Runnable>of(
                             () -> client.ask(new Query.ListVolumes()),
                             () -> client.submit(register(1, 1)))) {
-                long start = System.nanoTime();
                 StorageException e = assertThrows(StorageException.class, call::run);
                 assertEquals(ErrorCode.UNAVAILABLE, e.code());
-                Duration took = Duration.ofNanos(System.nanoTime() - start);
-                assertTrue(took.compareTo(Duration.ofSeconds(4)) < 0, "took " + took);
+                assertFalse(earlier.isDone());
             }
+            group.start("m2");
+            group.start("m3");
+            assertInstanceOf(Answer.Volumes.class, earlier.join());
         }
     }
 }

@@ -10,16 +10,18 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 
 /** Planned changes of a group of real peers. */
 @Tag("long")
@@ -59,10 +61,12 @@ class MembershipTest {
     void theLeadGoesWhereItIsWanted() {
         String first = group.leader();
         String next = group.follower();
+        long start = System.nanoTime();
         Membership.Lead lead = membership.transfer(next);
+        Duration call = Duration.ofNanos(System.nanoTime() - start);
         assertEquals(address(next), lead.peer());
         assertTrue(lead.pause().isPositive(), lead::toString);
-        assertTrue(lead.pause().compareTo(Duration.ofSeconds(5)) < 0, lead::toString);
+        assertTrue(lead.pause().compareTo(call) <= 0, lead::toString);
         assertEquals(Optional.empty(), lead.strength().risk());
         assertEquals(next, group.leader());
 

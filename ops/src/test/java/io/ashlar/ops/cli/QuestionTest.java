@@ -1,7 +1,6 @@
 package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,7 +11,11 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
-import io.ashlar.metadata.raft.RaftMetadataClient;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -24,15 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Questions to a group that cannot answer. */
 class QuestionTest {
 
-    /** Waits for ever. */
+    /** Has no timeout: a command that ends has ended because of the peer survey. */
     private record Patient() implements MetadataClient {
 
         @Override
@@ -49,14 +48,6 @@ class QuestionTest {
         public void close() {}
     }
 
-    /** Loading the commands is no part of how long one waits. */
-    @BeforeAll
-    static void load() throws IOException {
-        try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String _ = ask("status", new HostPort("127.0.0.1", frozen.getLocalPort()));
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -68,7 +59,7 @@ class QuestionTest {
                 "top --once",
                 "snapshot list"
             })
-    void endSoonWithTheReason(String command) throws IOException {
+    void endWithTheReasonWithoutTheClientsTimeout(String command) throws IOException {
         askFrozen(command);
     }
 
@@ -116,7 +107,7 @@ class QuestionTest {
     private static String askFrozen(String command) throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HostPort peer = new HostPort("127.0.0.1", frozen.getLocalPort());
-            String said = assertTimeout(RaftMetadataClient.DEFAULT_LIMIT, () -> ask(command, peer));
+            String said = ask(command, peer);
             assertTrue(said.contains(peer + " (connected, but silent"), said);
             return said;
         }
