@@ -3,6 +3,7 @@ package io.ashlar.ops.process;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.metadata.api.Answer;
@@ -15,6 +16,7 @@ import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.report.VolumeReport;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -73,8 +75,10 @@ final class LocalCluster implements AutoCloseable {
     }
 
     /** The same with the daemons of another build, whose folder {@code ops} this is. */
-    static LocalCluster startReleased(Path ops, String name) {
-        return start(ops.toString(), name, List.of("--device-bytes", DEVICE_BYTES + ""));
+    static LocalCluster startReleased(Path ops, String name, String... options) {
+        List<String> words = new ArrayList<>(List.of("--device-bytes", DEVICE_BYTES + ""));
+        words.addAll(List.of(options));
+        return start(ops.toString(), name, words);
     }
 
     private static LocalCluster start(String ops, String name, List<String> options) {

@@ -1,9 +1,19 @@
 package io.ashlar.ops.process;
 
+import static io.ashlar.ops.process.ReleasedData.assertIdentical;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,13 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import java.util.Optional;
 
 /**
- * A cluster of the released version becomes one of this build, a process at a time, while clients
+ * A cluster of a released version becomes one of this build, a process at a time, while clients
  * write. Old and new work side by side; nothing acknowledged is lost, and what lay on the devices
  * before is there.
  */
@@ -30,19 +37,41 @@ class UpgradeIT {
     private static final List<String> PEERS = List.of("metadata-1", "metadata-2", "metadata-3");
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
 
-    /** The first is the order that {@code ops/docs/operate.md} tells operators. */
-    @ParameterizedTest(name = "{0} first")
-    @ValueSource(strings = {"metadata", "servers"})
-    void clientsGoOnWhileEachProcessIsReplaced(String first, @TempDir Path scratch) {
+    /**
+     * Operators are told to begin with metadata. The short form has each release and order once.
+     */
+    static List<Arguments> upgrades() {
+        List<Arguments> all =
+                List.of(
+                        arguments(ReleasedBuild.LATEST, "metadata"),
+                        arguments(ReleasedBuild.FIRST, "servers"),
+                        arguments(ReleasedBuild.LATEST, "servers"),
+                        arguments(ReleasedBuild.FIRST, "metadata"));
+        return TestForm.choose(all.subList(0, 2), all);
+    }
+
+    @ParameterizedTest(name = "from {0}, {1} first")
+    @MethodSource("upgrades")
+    void clientsGoOnWhileEachProcessIsReplaced(
+            ReleasedBuild from, String first, @TempDir Path scratch) throws IOException {
         Writer.require();
         Program.require("mkfs.ext4", "e2fsprogs");
         Program.require("qemu-img", "qemu-utils");
         Program.require("nbdcopy", "libnbd-bin");
-        Path released = ReleasedBuild.ops();
+        Path released = from.ops();
         String image = Ext4Image.make(scratch, 60, 96).toString();
         List<String> order = new ArrayList<>(first.equals("metadata") ? PEERS : SERVERS);
         order.addAll(first.equals("metadata") ? SERVERS : PEERS);
-        try (LocalCluster cluster = LocalCluster.startReleased(released, "upgrade-" + first)) {
+        String name = "upgrade-" + from + "-" + first;
+        boolean allFeatures = from != ReleasedBuild.FIRST;
+        Path keys = ReleasedData.masterKeys(scratch);
+        String[] options =
+                allFeatures ? new String[] {"--server-option=--master-key=" + keys} : new String[0];
+        try (LocalCluster cluster = LocalCluster.startReleased(released, name, options)) {
+            Optional<ReleasedData> data =
+                    allFeatures
+                            ? Optional.of(ReleasedData.create(cluster, scratch, keys))
+                            : Optional.empty();
             cluster.releasedAshlar("volume", "create", "files", "--size", "96MiB");
             cluster.releasedAshlar("volume", "create", "log", "--size", "64MiB");
             Program.run(LIMIT, "nbdcopy", "--flush", image, cluster.uri("server-1", "files"));
@@ -57,14 +86,20 @@ class UpgradeIT {
                     cluster.awaitInSync("log", LIMIT);
                     // Scripts on other machines still have the command line of before.
                     assertTrue(cluster.releasedAshlar("volume", "show", "log").contains("log"));
+                    data.ifPresent(old ->
+                            old.assertIntact(SERVERS.contains(process) ? process : "server-1"));
                 }
-                check(first, one.finish());
-                check(first, other.finish());
+                check(name, one.finish());
+                check(name, other.finish());
             }
             cluster.awaitInSync("files", LIMIT);
             cluster.ashlar("volume", "create", "new", "--size", "8MiB");
             cluster.ashlar("volume", "grow", "new", "--size", "16MiB");
+            if (data.isPresent()) {
+                data.get().useAfterUpgrade();
+            }
             for (String server : SERVERS) {
+                data.ifPresent(old -> old.assertIntact(server));
                 assertIdentical(image, cluster.uri(server, "files"));
             }
             SERVERS.forEach(cluster::kill);
@@ -97,12 +132,8 @@ class UpgradeIT {
         }
     }
 
-    private static void check(String first, JsonNode summary) {
-        System.out.println("upgraded, " + first + " first: " + summary);
+    private static void check(String name, JsonNode summary) {
+        System.out.println(name + ": " + summary);
         assertEquals(0, summary.get("lost").size(), summary::toString);
-    }
-
-    private static void assertIdentical(String image, String copy) {
-        Program.run(LIMIT, "qemu-img", "compare", "-f", "raw", "-F", "raw", image, copy);
     }
 }

@@ -1,0 +1,149 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+
+/**
+ * Snapshots, a clone, an encrypted volume and backups that a released version made, and local
+ * images of what each export must contain after an upgrade.
+ */
+final class ReleasedData {
+
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final int BYTES = 8 << 20;
+    private static final List<String> VOLUMES = List.of("base", "clone", "secret");
+
+    private final LocalCluster cluster;
+    private final Path directory;
+    private final String keys;
+    private final Map<String, Path> images = new LinkedHashMap<>();
+
+    private ReleasedData(LocalCluster cluster, Path directory, Path keys) {
+        this.cluster = cluster;
+        this.directory = directory;
+        this.keys = keys.toString();
+    }
+
+    /** Writes a file with one master key. */
+    static Path masterKeys(Path directory) throws IOException {
+        Path keys = directory.resolve("master.keys");
+        Files.writeString(keys, "2026 " + "0123456789abcdef".repeat(4) + "\n");
+        return Files.setPosixFilePermissions(keys, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    /** Uses the released command line; the cluster's servers must have these master keys. */
+    static ReleasedData create(LocalCluster cluster, Path directory, Path keys) throws IOException {
+        Files.createDirectory(directory.resolve("store"));
+        Files.writeString(directory.resolve("backup.key"), "k".repeat(44));
+        ReleasedData data = new ReleasedData(cluster, directory, keys);
+        data.create();
+        return data;
+    }
+
+    private void create() throws IOException {
+        cluster.releasedAshlar("volume", "create", "base", "--size", BYTES + "");
+        fill("base");
+        snapshot("base", "first");
+        change("base", "write -P 1 1M 68k", "write -z 4M 1M");
+        snapshot("base", "second");
+        change("base", "write -P 2 1028k 4k");
+
+        cluster.releasedAshlar("snapshot", "clone", "base@first", "clone");
+        copyImage("base@first", "clone");
+        change("clone", "write -P 3 2M 8k", "write -z 6M 64k");
+
+        cluster.releasedAshlar(
+                "volume", "create", "secret", "--size", BYTES + "", "--master-key", keys);
+        fill("secret");
+        snapshot("secret", "first");
+        change("secret", "write -P 4 3M 12k");
+
+        // The second backup of "base" is incremental.
+        for (String snapshot : List.of("base@first", "base@second", "secret@first")) {
+            cluster.releasedAshlar(backup("create", snapshot));
+        }
+    }
+
+    /** Reads every volume and snapshot through a server; returns when all mirrors are in sync. */
+    void assertIntact(String server) {
+        String address = cluster.uri(server, "");
+        images.forEach((export, image) -> assertIdentical(image.toString(), address + export));
+        VOLUMES.forEach(volume -> cluster.awaitInSync(volume, LIMIT));
+    }
+
+    /** This build restores the old backups, continues their chain, and changes the old volumes. */
+    void useAfterUpgrade() throws IOException {
+        assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());
+        cluster.ashlar(backup("restore", "base@second", "--to", "restored"));
+        copyImage("base@second", "restored");
+        cluster.ashlar(backup("restore", "secret@first", "--to", "opened", "--master-key", keys));
+        copyImage("secret@first", "opened");
+
+        for (String volume : VOLUMES) {
+            change(volume, "write -P 5 1020k 16k", "write -z 7M 4k");
+        }
+        cluster.ashlar(backup("create", "base"));
+        cluster.ashlar(backup("restore", "base", "--to", "continued"));
+        copyImage("base", "continued");
+        cluster.ashlar(backup("verify"));
+
+        cluster.ashlar("snapshot", "delete", "base@second", "--yes");
+        images.remove("base@second");
+    }
+
+    static void assertIdentical(String image, String copy) {
+        Program.run(LIMIT, "qemu-img", "compare", "-f", "raw", "-F", "raw", image, copy);
+    }
+
+    private void fill(String volume) throws IOException {
+        byte[] content = new byte[BYTES];
+        new Random(volume.hashCode()).nextBytes(content);
+        Path image = Files.write(directory.resolve(volume + ".img"), content);
+        images.put(volume, image);
+        Program.run(LIMIT, "nbdcopy", "--flush", image.toString(), cluster.uri("server-1", volume));
+    }
+
+    /** Applies {@code qemu-io} commands to the volume and to its image. */
+    private void change(String volume, String... commands) {
+        for (String target : List.of(cluster.uri("server-2", volume), image(volume).toString())) {
+            Stream<String> options = Stream.of(commands).flatMap(c -> Stream.of("-c", c));
+            Program.run(
+                    LIMIT,
+                    Stream.concat(Stream.of("qemu-io", "-f", "raw", target), options)
+                            .toArray(String[]::new));
+        }
+    }
+
+    private void snapshot(String volume, String name) throws IOException {
+        cluster.releasedAshlar("snapshot", "create", volume + "@" + name);
+        copyImage(volume, volume + "@" + name);
+    }
+
+    private void copyImage(String from, String to) throws IOException {
+        images.put(to, Files.copy(image(from), directory.resolve(to + ".img")));
+    }
+
+    private Path image(String export) {
+        return Objects.requireNonNull(images.get(export), export);
+    }
+
+    private String[] backup(String... words) {
+        String store = directory.resolve("store").toString();
+        String key = directory.resolve("backup.key").toString();
+        return Stream.of(List.of("backup"), List.of(words), List.of("--store", store, "--key", key))
+                .flatMap(List::stream)
+                .toArray(String[]::new);
+    }
+}

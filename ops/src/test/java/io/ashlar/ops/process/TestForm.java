@@ -1,0 +1,14 @@
+package io.ashlar.ops.process;
+
+/**
+ * Chooses between the short form of a long test, which CI runs, and its full form, which {@code
+ * -Dashlar.full=true} selects. The forms differ in rounds or cases, never in assertions.
+ */
+final class TestForm {
+
+    private TestForm() {}
+
+    static <T> T choose(T inShortForm, T inFullForm) {
+        return Boolean.getBoolean("ashlar.full") ? inFullForm : inShortForm;
+    }
+}
