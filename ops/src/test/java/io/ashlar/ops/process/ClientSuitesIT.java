@@ -2,21 +2,22 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
+
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * The clients that people use, against three mirrors in six processes: what goes in at one server
@@ -190,7 +191,7 @@ class ClientSuitesIT {
         Program.require("fusermount3", "fuse3");
         Program.require("mkfs." + type, type.equals("xfs") ? "xfsprogs" : "e2fsprogs");
         boolean root = "root".equals(System.getProperty("user.name"));
-        assumeTrue(root && Files.exists(Path.of("/dev/fuse")), "needs root and FUSE to mount");
+        Program.require(root && Files.exists(Path.of("/dev/fuse")), "needs root and FUSE to mount");
         volume("fs-" + type, "400MiB");
         String script = Path.of("src", "test", "sh", "file_system").toAbsolutePath().toString();
         String said = run(script, elsewhere, type, scratch.toString());

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Assumptions;
 
 /** The sources of an earlier commit, unpacked once under {@code target/released}. */
 final class CommitTree {
@@ -14,7 +13,7 @@ final class CommitTree {
 
     private CommitTree() {}
 
-    /** Their root; skips the test in a clone that lacks the commit. */
+    /** Their root; requires the commit in this clone. */
     static Path of(String commit) {
         Program.require("git", "git");
         Path tree = Path.of("target", "released", commit).toAbsolutePath();
@@ -26,7 +25,7 @@ final class CommitTree {
 
     private static void unpack(String commit, Path tree) {
         String there = "git cat-file -e " + commit + "^{commit} 2>&1 || echo missing";
-        Assumptions.assumeTrue(
+        Program.require(
                 Program.run(LIMIT, "sh", "-c", there).isEmpty(),
                 "the commit "
                         + commit

@@ -1,7 +1,6 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Rpc;
@@ -10,6 +9,7 @@ import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.Capability.Access;
 import io.ashlar.ops.csi.message.Messages;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,12 +33,12 @@ final class CsiDriver implements AutoCloseable {
         this.client = client;
     }
 
-    /** Skips the test where no volume can be mounted. */
+    /** Requires a machine on which volumes can be mounted. */
     static void require() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "only root mounts volumes");
+        Program.require("root".equals(System.getProperty("user.name")), "only root mounts volumes");
         Program.require("qemu-storage-daemon", "qemu-system-common");
         Program.require("mkfs.xfs", "xfsprogs");
-        assumeTrue(
+        Program.require(
                 Files.exists(Path.of("/dev/fuse")) && Files.exists(Path.of("/dev/loop-control")),
                 "load the modules fuse and loop");
     }

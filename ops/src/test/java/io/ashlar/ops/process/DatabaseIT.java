@@ -1,7 +1,10 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 import java.io.IOException;
 import java.net.URI;
@@ -9,9 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * PostgreSQL has its tables on one volume and its log on another. While it works, and servers die,
@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class DatabaseIT {
 
-    private static final int SNAPSHOTS = Integer.getInteger("ashlar.snapshots", 6);
+    private static final int SNAPSHOTS =
+            Integer.getInteger("ashlar.snapshots", TestForm.choose(3, 12));
     private static final int SERVERS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final String SCRIPT =
@@ -34,7 +35,7 @@ class DatabaseIT {
         boolean root = "root".equals(System.getProperty("user.name"));
         boolean devices =
                 Files.exists(Path.of("/dev/fuse")) && Files.exists(Path.of("/dev/loop-control"));
-        assumeTrue(root && devices, "needs root, FUSE and loop devices to mount");
+        Program.require(root && devices, "needs root, FUSE and loop devices to mount");
     }
 
     private static String database(String... words) {

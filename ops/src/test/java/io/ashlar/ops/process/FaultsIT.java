@@ -1,11 +1,15 @@
 package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,16 +18,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.TestFactory;
 
 /**
- * All scenarios of {@code ops/faults}, in short: no acknowledged write lost, every history
+ * One scenario of each kind in {@code ops/faults}: no acknowledged write lost, every history
  * linearizable, all mirrors identical (P1 to P4, P7, P9, P10). Whatever comes of it, {@code
  * target/faults} keeps the histories, with a time line and the longest stall of each scenario, and
- * {@code summary.txt} and {@code summary.json} of all; the test's output names them.
+ * {@code summary.txt} and {@code summary.json} of all; the test's output names them. {@code
+ * .ci/release} runs all scenarios, and checks their stall targets.
  */
 @Tag("long")
 class FaultsIT {
@@ -32,19 +33,27 @@ class FaultsIT {
 
     private static final Path KEPT = Path.of("target", "faults").toAbsolutePath();
 
-    /**
-     * What a busy machine adds to a stall: the targets themselves are for ops/faults on a quiet
-     * one. A coordinator waits 5 s for a slow disk.
-     */
-    private static final double SLACK_SECONDS = 6;
+    /** Plain kills and handovers are left to the other process tests. */
+    private static final List<String> SCENARIOS =
+            List.of(
+                    "mirror-frozen",
+                    "mirror-unheard",
+                    "coordinator-cut",
+                    "metadata-leader-frozen",
+                    "corrupted-block",
+                    "resent-forwarder-frozen",
+                    "disk-full",
+                    "mirror-drained",
+                    "server-lost");
 
     @TestFactory
     Stream<DynamicTest> losesNothing() throws IOException {
         Writer.require();
         Program.require("ip", "iproute2");
+        Program.require("root".equals(System.getProperty("user.name")), "only root can cut links");
         List<String> command = new ArrayList<>(List.of(Path.of("faults").toAbsolutePath() + ""));
         command.addAll(List.of("--quick", "--json", "--out", KEPT.toString()));
-        command.add("all");
+        command.addAll(SCENARIOS);
         Path summary = KEPT.resolve("summary.json");
         Files.deleteIfExists(summary);
         // Before anything can go wrong, so that it is in the report of a failure, too.
@@ -54,8 +63,15 @@ class FaultsIT {
             assertTrue(Files.exists(summary), printed);
             JsonNode report = LocalCluster.json(read(summary));
             assertTrue(report.get("aborted").isNull(), printed);
-            assertFalse(report.get("scenarios").isEmpty(), printed);
-            return StreamSupport.stream(report.get("scenarios").spliterator(), false)
+            List<JsonNode> results = report.get("scenarios").valueStream().toList();
+            assertEquals(
+                    SCENARIOS.stream().sorted().toList(),
+                    results.stream()
+                            .map(result -> result.get("scenario").asText())
+                            .sorted()
+                            .toList(),
+                    printed);
+            return results.stream()
                     .map(result ->
                             dynamicTest(result.get("scenario").asText(), () -> check(result)));
         }
@@ -68,13 +84,6 @@ class FaultsIT {
         assertTrue(result.get("mirrorsIdentical").asBoolean(), said);
         assertTrue(result.get("flushed").asInt() > 0, said);
         assertTrue(Files.exists(Path.of(result.get("history").asText())), said);
-        JsonNode target = result.path("targetSeconds");
-        if (target.isNumber()) {
-            assertTrue(
-                    result.get("longestStallSeconds").asDouble()
-                            < target.asDouble() + SLACK_SECONDS,
-                    said);
-        }
     }
 
     private static String read(Path path) {

@@ -2,6 +2,11 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,11 +14,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What people download runs where they put it. */
 @Tag("long")
@@ -62,7 +62,7 @@ class FreshCopyIT {
         String url = "file://" + TREE;
         String clone = scratch.resolve("clone").toString();
         String there = "git -C \"$0\" rev-parse --is-inside-work-tree 2>&1 || true";
-        Assumptions.assumeTrue(
+        Program.require(
                 Program.run(LIMIT, "sh", "-c", there, TREE).startsWith("true"),
                 TREE + " is no git repository that could be cloned");
         Program.run(LIMIT, "git", "clone", "-q", url, clone);

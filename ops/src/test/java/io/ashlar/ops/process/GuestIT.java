@@ -1,10 +1,11 @@
 package io.ashlar.ops.process;
 
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /**
  * {@code ops/guest-test}: virtual machines and other clients stay attached while their servers are
@@ -20,6 +21,9 @@ class GuestIT {
         Program.require("qemu-system-x86_64", "qemu-system-x86");
         Program.require("qemu-io", "qemu-utils");
         Program.require("arping", "iputils-arping");
+        // Without root the script would leave out a scenario.
+        Program.require(
+                "root".equals(System.getProperty("user.name")), "only root can move an address");
         Program.requireFile(
                 Path.of("target", "guest", "fetched"),
                 "the guest's kernel: run ops/guest-test --fetch");

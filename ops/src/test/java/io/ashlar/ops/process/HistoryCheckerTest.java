@@ -1,8 +1,11 @@
 package io.ashlar.ops.process;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Test;
 
 /**
  * The checkers of clients' histories find what they should; their tests are in Python, as they are.
@@ -24,6 +27,8 @@ class HistoryCheckerTest {
     private static void run(String tests) {
         Program.require("python3", "python3");
         Path path = Path.of("src", "test", "python", tests);
-        Program.run(LIMIT, "/usr/bin/python3", path.toString());
+        String printed = Program.run(LIMIT, "/usr/bin/python3", path.toString());
+        // unittest also exits with 0 after skipped tests, or none.
+        assertTrue(printed.matches("(?s).*\nRan [1-9]\\d* tests? in \\S+\n\nOK\n"), printed);
     }
 }

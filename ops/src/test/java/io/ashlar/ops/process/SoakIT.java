@@ -4,21 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A minute of {@code ops/bench/soak}. Heaps are still growing then: memory needs its full time. */
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The start of {@code ops/bench/soak}. Heaps are still growing then: memory needs its full time.
+ */
 @Tag("long")
 class SoakIT {
     @Test
     void eightClientsReadBackWhatTheyWrote() {
         Program.require("fio", "fio");
         String script = Path.of("bench", "soak").toAbsolutePath().toString();
-        try (Program soak =
-                Program.start(List.of(script, "--minutes=1", "--size-mib=64", "--json"))) {
+        String minutes = "--minutes=" + TestForm.choose(0.5, 2.0);
+        try (Program soak = Program.start(List.of(script, minutes, "--size-mib=64", "--json"))) {
             JsonNode loads = LocalCluster.json(soak.end(Duration.ofMinutes(5))).get("loads");
 
             assertEquals(8, loads.size());
