@@ -1,0 +1,172 @@
+"""Random I/O on one volume, checked against its model."""
+
+import random
+import time
+from collections.abc import Callable
+
+from .connection import Connection, any_server
+from .content import MIB, SECTOR
+from .errors import Unavailable, Violation
+from .journal import Journal
+from .volume import Change, Volume
+
+REQUESTS = ["write", "zero", "trim", "fua", "flush", "read", "block status"]
+
+
+class Client:
+    """Used by one thread at a time. A volume has one client at a time."""
+
+    def __init__(self, volume: Volume, journal: Journal, rng: random.Random,
+                 export: str | None = None) -> None:
+        self.volume, self._journal, self._rng = volume, journal, rng
+        self._export = export or volume.name
+        self._connections: list[Connection] = []
+        self.batches = 0
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.detach()
+
+    def attach(self, server: str | None = None, timeout: float = 60) -> None:
+        self.detach()
+        for _ in range(1 if server else self._rng.choice([1, 1, 2])):
+            least = self.volume.size
+            connection = Connection([server] if server else any_server(self._rng), self._export,
+                                    timeout)
+            self._connections.append(connection)
+            if not least <= connection.size <= self.volume.image.size:
+                raise Violation(f"{connection.name} has {connection.size} bytes, not {least}")
+
+    def detach(self) -> None:
+        """Closes all connections: only then does the next attachment fence their requests."""
+        while self._connections:
+            self._connections.pop().close()
+
+    def run(self, keep_going: Callable[[], bool]) -> None:
+        flush_share = self._rng.choice([0.02, 0.1, 0.25])
+        with self:
+            while keep_going():
+                try:
+                    self._random_request(flush_share)
+                    time.sleep(0.06)
+                except Unavailable as failure:
+                    self._journal.note(f"client: {failure}")
+                    self._journal.count("outcomes", "connections lost or refused")
+                    self.detach()
+                    time.sleep(0.3)
+
+    def write_everywhere(self) -> None:
+        """Changes a few sectors in each eighth of the volume, and its last sector."""
+        connection = self._connection()
+        end = connection.size // SECTOR
+        starts = [end * part // 8 + self._rng.randrange(end // 16) for part in range(8)]
+        ranges = [range(start, start + self._rng.randrange(1, end // 16)) for start in starts]
+        if not self._change(connection, [("write", sectors, False)
+                                         for sectors in [*ranges, range(end - 1, end)]]):
+            raise Unavailable(f"{connection.name}: no space")
+
+    def flush(self) -> None:
+        """Flushes twice if the first one reports a loss."""
+        connection = self._connection()
+        if not self._flush(connection) and not self._flush(connection):
+            raise Unavailable(f"{connection.name}: two flushes failed")
+
+    def read_everything(self) -> None:
+        connection = self._connection()
+        everything = range(connection.size // SECTOR)
+        for start in everything[::MIB // SECTOR]:
+            self._read(connection, everything[start:start + MIB // SECTOR])
+        self._block_status(connection, everything)
+
+    def _connection(self) -> Connection:
+        if not self._connections:
+            self.attach()
+        return self._rng.choice(self._connections)
+
+    def _random_request(self, flush_share: float) -> None:
+        rng, connection = self._rng, self._connection()
+        kind = "flush" if rng.random() < flush_share else rng.choices(
+            ["small", "large", "read", "status", "detach"], [20, 2, 8, 2, 1])[0]
+        if kind == "flush":
+            self._flush(connection)
+        elif kind == "read":
+            self._read(connection, self._place(connection, MIB))
+        elif kind == "status":
+            self._block_status(connection, self._place(connection, 4 * MIB))
+        elif kind == "detach":
+            self.detach()
+        else:
+            batch: list[tuple[str, range, bool]] = []
+            for _ in range(rng.randrange(1, 8) if kind == "small" else 1):
+                new = self._place(connection, 32 << 10 if kind == "small" else 2 * MIB)
+                if all(new.stop <= old.start or old.stop <= new.start for _, old, _ in batch):
+                    batch.append((rng.choices(["write", "zero", "trim"], [6, 1, 1])[0], new,
+                                  rng.random() < 0.03))
+            self._change(connection, batch)
+
+    def _place(self, connection: Connection, longest: int) -> range:
+        """Prefers the boundaries of extents and the end of the volume; half are whole blocks."""
+        rng, end = self._rng, connection.size // SECTOR
+        count = min(end, round((longest // SECTOR) ** rng.random()))
+        boundary = rng.choice([end, rng.randrange(0, end, MIB // SECTOR)])
+        start = rng.randrange(end) if rng.random() < 0.7 else boundary - rng.randrange(count + 1)
+        if rng.random() < 0.5:
+            start, count = start & ~7, min(end, count + 7 & ~7)
+        start = max(0, min(start, end - count))
+        return range(start, start + count)
+
+    def _change(self, connection: Connection, batch: list[tuple[str, range, bool]]) -> bool:
+        """Sends disjoint changes at once. Returns False if one found no space."""
+        changes = [self.volume.request(*wanted) for wanted in batch]
+        errors: dict[Change, str | None] = {}
+        try:
+            cookies = [connection.send(change, self._rng.random() < 0.5) for change in changes]
+            for change, cookie in zip(changes, cookies):
+                errors[change] = error = connection.reply(cookie)
+                if error is None:
+                    self.volume.acknowledge(change)
+                    self._journal.count("requests", change.kind)
+                    self._journal.count("requests", "fua", change.fua)
+                elif error != "ENOSPC":
+                    raise Unavailable(f"{connection.name}: {change.kind}: {error}")
+        finally:
+            for change in changes:
+                outcome = change.acknowledged or errors.get(change, "no reply")
+                self._journal.note(f" {connection.name}: {change.kind} {change.requested} at "
+                                   f"{change.sectors.start}+{len(change.sectors)}"
+                                   f"{' fua' * change.fua}: {outcome}")
+                if not change.acknowledged:
+                    self.volume.fail(change)
+                    self._journal.count("outcomes", f"changes with {outcome}")
+        self.batches += 1
+        return not any(errors.values())
+
+    def _flush(self, connection: Connection) -> bool:
+        error: str | None = "no reply"
+        try:
+            error = connection.flush()
+        finally:
+            self._journal.note(f" {connection.name}: flush: {error or 'done'}")
+            if error:
+                self.volume.flush_failed()
+                self._journal.count("outcomes", f"flushes with {error}")
+        if not error:
+            self.volume.flush_succeeded(connection.name)
+            self._journal.count("requests", "flush")
+        return not error
+
+    def _read(self, connection: Connection, sectors: range) -> None:
+        self._observe(connection.name, sectors, connection.read(sectors))
+        self._journal.count("requests", "read")
+
+    def _block_status(self, connection: Connection, sectors: range) -> None:
+        for zeros in connection.zero_ranges(sectors):
+            self._observe(f"{connection.name} (block status)", zeros, bytes(len(zeros) * SECTOR))
+        self._journal.count("requests", "block status")
+
+    def _observe(self, source: str, sectors: range, data: bytes) -> None:
+        lost = self.volume.observe(source, sectors.start, data)
+        self._journal.count("outcomes", "sectors reverted by a power cut", lost)
+        self._journal.count("outcomes", "bytes compared", len(data))

@@ -1,0 +1,71 @@
+"""Runs the command line."""
+
+import json
+import pathlib
+import subprocess
+import time
+from typing import Any
+
+from .cluster import METADATA
+from .errors import Unavailable, Violation
+from .journal import Journal
+from .threads import LIMIT, Threads
+
+Json = dict[str, Any]
+
+
+class Commands:
+    def __init__(self, launcher: pathlib.Path, journal: Journal, threads: Threads) -> None:
+        self._launcher, self._journal, self._threads = launcher, journal, threads
+        self._running: set[subprocess.Popen[str]] = set()
+        self.usual_seconds = 1.0  # of a command; faults are timed by it
+
+    def attempt(self, *words: object, kill_after: float | None = None) -> Json:
+        """Runs a command once; raises Unavailable with its message if it fails."""
+        self._threads.check()
+        return self._run(words, kill_after)
+
+    def diagnose(self, *words: object) -> Json:
+        """The same after a violation, when no other command runs any more."""
+        return self._run(words, kill_after=20)
+
+    def _run(self, words: tuple[object, ...], kill_after: float | None) -> Json:
+        line, started = " ".join(map(str, words)), time.monotonic()
+        self._journal.note(f"command: {line} ...")
+        with subprocess.Popen(
+                ["setpriv", "--pdeathsig", "KILL", str(self._launcher), "--metadata", METADATA,
+                 "-o", "json", *map(str, words)], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE, text=True, start_new_session=True) as process:
+            self._running.add(process)
+            try:
+                out, error = process.communicate(timeout=kill_after or LIMIT)
+            except subprocess.TimeoutExpired:
+                out, error = "", "killed"
+                self._journal.count("outcomes", "commands killed")
+            finally:
+                process.kill()
+                self._running.discard(process)
+        if process.returncode or error == "killed":
+            message = f"{line}: {' '.join((error + out).split())[:600]}"
+            self._journal.note(f"command failed: {message}")
+            self._journal.count("outcomes", "commands failed")
+            raise Unavailable(message)
+        self._journal.note(f"command done: {line}")
+        self._journal.count("commands", " ".join(map(str, words[:2])))
+        self.usual_seconds += (min(5, time.monotonic() - started) - self.usual_seconds) / 8
+        answer: Json = json.loads(out or "{}")
+        return answer
+
+    def require(self, *words: object) -> Json:
+        """Runs an idempotent command in a cluster without faults."""
+        for _ in self._threads.poll(interval=1):
+            try:
+                return self.attempt(*words)
+            except Unavailable as failure:
+                message = str(failure)
+        raise Violation(f"fails for {LIMIT} s without a fault: {message}")
+
+    def kill_all(self) -> None:
+        for process in list(self._running):
+            process.kill()
+            process.wait()

@@ -1,0 +1,29 @@
+"""The bytes of each write follow from its tag and its sector. Tag 0 stands for zeros."""
+
+import random
+
+SECTOR = 512
+MIB = 1 << 20
+LONGEST = 8 * MIB
+
+_PRIME, _STRIDE = 16777213, 7368787
+_POOL = random.Random(0).randbytes(_PRIME)
+_POOL += _POOL[:LONGEST]
+
+
+def content(tag: int, sectors: range) -> bytes:
+    """What the write with this tag puts into these sectors, of LONGEST bytes at most."""
+    if not tag:
+        return bytes(len(sectors) * SECTOR)
+    start = (tag * _STRIDE + sectors.start * SECTOR) % _PRIME
+    return _POOL[start:start + len(sectors) * SECTOR]
+
+
+def describe(data: bytes, sector: int) -> str:
+    """Names the write that a sector's bytes come from."""
+    if not any(data):
+        return "zeros"
+    start = _POOL.find(data)
+    if start < 0:
+        return f"bytes that no client wrote ({data[:8].hex()}...)"
+    return f"write {(start - sector * SECTOR) * pow(_STRIDE, -1, _PRIME) % _PRIME}"

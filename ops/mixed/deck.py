@@ -1,0 +1,29 @@
+"""Random order without luck: every card is drawn once before any is drawn again."""
+
+import random
+from collections.abc import Iterable
+
+
+class Deck:
+    def __init__(self, cards: Iterable[str], rng: random.Random) -> None:
+        self.cards, self._rng = sorted(cards), rng
+        self._left: list[str] = []
+        self.drawn: set[str] = set()
+
+    @property
+    def all_drawn(self) -> bool:
+        return len(self.drawn) == len(self.cards)
+
+    def peek(self) -> str:
+        if not self._left:
+            self._left = self._rng.sample(self.cards, len(self.cards))
+        return self._left[-1]
+
+    def draw(self) -> str:
+        self.drawn.add(self.peek())
+        return self._left.pop()
+
+
+def fork(rng: random.Random) -> random.Random:
+    """For another thread, or for a number of draws that depends on timing."""
+    return random.Random(rng.getrandbits(64))

@@ -1,0 +1,118 @@
+"""Steps that inject one fault into the load. Step.load ends the fault."""
+
+from collections.abc import Sequence
+
+from .cluster import DAEMONS, DEVICE_BYTES, PEERS, SERVERS
+from .connection import Connection
+from .content import MIB, SECTOR
+from .errors import Unavailable, Violation
+from .load import Step, step
+from .volume import Change
+
+
+def _choose(s: Step, machines: Sequence[str], *counts: int) -> list[str]:
+    chosen = s.rng.sample(machines, s.rng.choice(counts))
+    s.world.journal.note(f"  on {' '.join(chosen)}", show=True)
+    return chosen
+
+
+def _last(s: Step, *seconds: float) -> None:
+    s.world.threads.sleep(s.rng.choice(seconds))
+
+
+@step
+def kill_servers(s: Step) -> None:
+    with s.load():
+        s.world.cluster.kill(_choose(s, SERVERS, 1, 1, 2, 4))
+        _last(s, 0, 1, 3)
+
+
+@step
+def kill_peers(s: Step) -> None:
+    with s.load():
+        s.world.cluster.kill(_choose(s, PEERS, 1, 2, 3))
+        _last(s, 0, 1, 3)
+
+
+@step
+def kill_commands(s: Step) -> None:
+    with s.load(kill_commands=True):
+        pass
+
+
+@step
+def stop_daemons(s: Step) -> None:
+    with s.load():
+        s.world.cluster.stop(_choose(s, DAEMONS, 1, 2, 3))
+
+
+@step
+def freeze_servers(s: Step) -> None:
+    with s.load():
+        s.world.cluster.pause(_choose(s, SERVERS, 1, 1, 2))
+        _last(s, 0.7, 1.5, 3, 7)
+
+
+@step
+def freeze_peers(s: Step) -> None:
+    with s.load():
+        s.world.cluster.pause(_choose(s, PEERS, 1, 2))
+        _last(s, 1.5, 3, 7)
+
+
+@step
+def hang_disks(s: Step) -> None:
+    """The longest time is beyond the limit of a request."""
+    with s.load():
+        for machine in _choose(s, SERVERS, 1, 2, 4):
+            s.world.cluster.disks[machine].freeze()
+        _last(s, 2, 7, 7, 23)
+
+
+@step
+def cut_power_of_some(s: Step) -> None:
+    s.world.expect_power_cut()
+    with s.load():
+        s.world.cluster.cut_power(_choose(s, SERVERS, 1, 2, 3), disks_first=s.rng.random() < 0.5)
+
+
+@step
+def cut_power_of_all(s: Step) -> None:
+    s.world.expect_power_cut()
+    with s.load():
+        s.world.cluster.cut_power(DAEMONS)
+
+
+@step
+def fill_file_systems(s: Step) -> None:
+    with s.load():
+        for machine in _choose(s, SERVERS, 1, 2, 4):
+            s.world.cluster.disks[machine].fill(leave=s.rng.choice([0, 1, 4]) * MIB)
+        _last(s, 3)
+
+
+@step
+def fill_devices(s: Step) -> None:
+    """A volume takes the space of two devices, and frees a little of it."""
+    task = s.task()
+    server, spare = s.rng.choice(SERVERS), s.rng.choice([0, 1, 2]) * MIB
+    task.command("volume", "create", "filler", "--size", DEVICE_BYTES, "--mirrors", 2,
+                 done_if="ALREADY_EXISTS")
+
+    def fill() -> None:
+        with Connection([server], "filler") as connection:
+            for start in range(0, DEVICE_BYTES // SECTOR, MIB // SECTOR):
+                sectors = range(start, start + MIB // SECTOR)
+                error = connection.reply(connection.send(Change("write", sectors)))
+                if error == "ENOSPC":
+                    if spare:
+                        connection.reply(connection.send(Change("trim", range(spare // SECTOR))))
+                    return
+                if error:
+                    raise Unavailable(f"{connection.name}: write: {error}")
+        raise Violation(f"a device of {DEVICE_BYTES} bytes took as much data without ENOSPC")
+
+    task.retry(fill)
+    with s.load():
+        _last(s, 3)
+        task.command("volume", "delete", "filler", "--force", done_if="NOT_FOUND")

@@ -1,0 +1,360 @@
+"""The product's features. A new feature joins the scenario as one function with @operation.
+
+An operation gets a Task and volumes that no other operation uses meanwhile. It runs its commands
+and updates the model. It creates what it needs, so it can be drawn at any time.
+"""
+
+import dataclasses
+import pathlib
+from collections.abc import Callable
+from typing import TypeVar
+
+from . import csi
+from .capture import Capture
+from .cluster import PEERS, SERVERS
+from .commands import Json
+from .connection import Connection, any_server
+from .content import MIB, SECTOR
+from .errors import Unavailable, Violation
+from .image import Image, check_diff
+from .task import Task
+from .volume import Change, Volume
+
+F = TypeVar("F", bound=Callable[..., object])
+
+
+@dataclasses.dataclass(frozen=True)
+class Operation:
+    run: Callable[..., object]
+    volumes: int
+    exclusive: bool  # no client uses its volumes
+
+
+OPERATIONS: dict[str, Operation] = {}
+
+
+def operation(volumes: int = 1, exclusive: bool = False) -> Callable[[F], F]:
+    def register(run: F) -> F:
+        OPERATIONS[run.__name__.replace("_", "-")] = Operation(run, volumes, exclusive)
+        return run
+    return register
+
+
+# Volumes
+
+
+@operation(volumes=0)
+def create(task: Task, encrypted: bool = False, mirrors: int | None = None) -> Volume:
+    """Two mirrors or more by default, so that one rolled-back server loses nothing."""
+    name, size = task.name("v"), MIB + _random_size(task, 3)
+    task.command("volume", "create", name, "--size", size,
+                 "--extent-size", task.rng.choice([2, 3, 64]) * MIB,
+                 "--mirrors", mirrors or task.rng.choice([2, 3]),
+                 *_master_key(task, encrypted), done_if="ALREADY_EXISTS")
+    volume = task.add(name, Image(size), encrypted)
+    task.write(volume)
+    return volume
+
+
+@operation(volumes=0)
+def create_encrypted(task: Task) -> Volume:
+    return create(task, encrypted=True)
+
+
+@operation(exclusive=True)
+def delete(task: Task, volume: Volume) -> None:
+    task.command("volume", "delete", volume.name, "--snapshots", "--force", done_if="NOT_FOUND")
+    del task.world.volumes[volume.name]
+
+
+@operation()
+def grow(task: Task, volume: Volume) -> None:
+    size = volume.size + 16 * SECTOR + _random_size(task, 2)
+    with volume.lock:
+        volume.image.grow(size)
+    task.command("volume", "grow", volume.name, "--size", size,
+                 *["--reconnect"] * task.rng.randrange(2))
+    volume.size = size
+
+
+@operation()
+def set_mirrors(task: Task, volume: Volume) -> None:
+    for count in task.rng.sample([2, 3, 4], 2):
+        task.command("volume", "set", volume.name, "--mirrors", count)
+
+
+@operation()
+def set_limits(task: Task, volume: Volume) -> None:
+    iops, bandwidth = task.rng.choice([(100, 0), (0, 8 * MIB), (200, 8 * MIB)])
+    task.command("volume", "set", volume.name, "--iops", iops, "--bandwidth", bandwidth)
+
+
+@operation()
+def handover(task: Task, volume: Volume) -> None:
+    task.command("volume", "handover", volume.name, "--to", task.rng.choice(SERVERS))
+
+
+@operation(exclusive=True)
+def import_and_export(task: Task, volume: Volume) -> None:
+    image, file = Image(volume.size), task.world.scratch / task.name("image")
+    written = Change("write", range(task.rng.randrange(len(image.tags) // 2), len(image.tags) - 9))
+    image.put(written.sectors, written.tag)
+    file.write_bytes(image.render(range(len(image.tags))))
+    task.command("volume", "import", volume.name, file)
+    volume.replace(image)
+    file.unlink()
+    task.command("volume", "export", volume.name, file,
+                 cleanup=lambda: file.unlink(missing_ok=True))
+    if file.stat().st_size != volume.size:
+        raise Violation(f"the export of {volume.name} has {file.stat().st_size} bytes")
+    volume.observe(f"the export of {volume.name}", 0, file.read_bytes())
+    file.unlink()
+
+
+@operation(exclusive=True)
+def publish(task: Task, volume: Volume) -> None:
+    world = task.world
+    export = task.retry(lambda: csi.publish(world.cluster, world.threads, volume.name, "node-1"))
+    task.write(volume, export)
+    try:
+        with Connection(any_server(task.rng), volume.name, timeout=5) as connection:
+            connection.read(range(1))
+        raise Violation(f"{volume.name} is published to a node, but served to another client")
+    except Unavailable:
+        task.command("volume", "unpublish", volume.name)
+
+
+# Snapshots and clones
+
+
+@operation()
+def snapshot(task: Task, *volumes: Volume) -> str:
+    name, commands = task.name("s"), task.world.commands
+    exports = [f"{volume.name}@{name}" for volume in volumes]
+
+    def find() -> list[Json]:
+        rows = [row for row in commands.attempt("snapshot", "list")["snapshots"]
+                if row["name"] == name]
+        if any(row["state"] != "taken" for row in rows):
+            raise Unavailable(f"snapshot {name} is still planned")
+        return rows or commands.attempt("snapshot", "create", *exports)["snapshots"]
+
+    with Capture(volumes) as capture:
+        answer = task.command("snapshot", "create", *exports, "--timeout", 120,
+                              done_if="ALREADY_EXISTS")
+        sizes = {row["volume"]: row["size"] for row in answer.get("snapshots") or task.retry(find)}
+    if set(sizes) != {volume.name for volume in volumes}:
+        raise Violation(f"of the group {exports} only {sorted(sizes)} have a snapshot")
+    images = {volume: capture.image(volume, sizes[volume.name]) for volume in volumes}
+    for export, volume in zip(exports, volumes):
+        task.verify_snapshot(export, images[volume])
+        volume.snapshots[name] = images[volume]
+    capture.check_order(name, images)
+    return name
+
+
+@operation(volumes=2)
+def group_snapshot(task: Task, *volumes: Volume) -> None:
+    snapshot(task, *volumes)
+
+
+@operation()
+def delete_snapshot(task: Task, volume: Volume, name: str | None = None) -> None:
+    name = name or _any_snapshot(task, volume)
+    task.command("snapshot", "delete", f"{volume.name}@{name}", done_if="NOT_FOUND")
+    del volume.snapshots[name]
+
+
+@operation()
+def diff(task: Task, volume: Volume, since: str | None = None) -> None:
+    since = since or _any_snapshot(task, volume)
+    _diff(task, volume, f"{volume.name}@{since}", volume.snapshots[since])
+
+
+@operation()
+def diff_from_mark(task: Task, volume: Volume) -> None:
+    name = _any_snapshot(task, volume)
+    image = volume.snapshots[name]
+    mark = task.command("snapshot", "mark", f"{volume.name}@{name}")["mark"]
+    delete_snapshot(task, volume, name)
+    _diff(task, volume, mark, image)
+
+
+@operation()
+def schedule(task: Task, volume: Volume) -> None:
+    def attempt() -> None:
+        commands = task.world.commands
+        with Capture([volume]) as capture:
+            commands.attempt("snapshot", "schedule", volume.name, "--every", "1w", "--keep", 1)
+            for _ in task.world.threads.poll(10 * commands.usual_seconds, 0.5):
+                rows = _snapshots_named(task, volume, "auto-")
+                if rows:
+                    break
+            else:
+                raise Unavailable(f"the schedule of {volume.name} takes no snapshot")
+        task.read_snapshot(f"{volume.name}@{rows[0]['name']}",
+                           capture.image(volume, rows[0]["size"]))
+
+    def unschedule() -> None:
+        try:
+            task.world.commands.attempt("snapshot", "unschedule", volume.name, "--snapshots")
+        except Unavailable as failure:
+            if "NOT_FOUND" not in str(failure):
+                raise
+
+    task.retry(attempt, unschedule)
+    task.retry(unschedule)
+
+
+@operation()
+def clone(task: Task, origin: Volume) -> Volume:
+    source, name = _any_snapshot(task, origin), task.name("v")
+    size = origin.snapshots[source].size + task.rng.choice([0, 0, _random_size(task, 2)])
+    task.command("snapshot", "clone", f"{origin.name}@{source}", name, "--size", size,
+                 *["--mirrors", "2"] * task.rng.randrange(2), done_if="ALREADY_EXISTS")
+    return task.add(name, origin.snapshots[source].copy(size), origin.encrypted)
+
+
+@operation()
+def clone_of_clone(task: Task, origin: Volume) -> None:
+    middle = clone(task, origin)
+    task.write(middle)
+    task.write(clone(task, middle))
+    if task.rng.random() < 0.5:
+        delete(task, middle)
+
+
+@operation(exclusive=True)
+def delete_origin(task: Task, origin: Volume) -> None:
+    copy = clone(task, origin)
+    delete(task, origin)
+    task.write(copy)
+
+
+@operation(exclusive=True)
+def revert(task: Task, volume: Volume) -> None:
+    name = _any_snapshot(task, volume)
+    task.write(volume)
+    failures = task.failures
+    with Capture([volume]) as capture:
+        answer = task.command("snapshot", "revert", f"{volume.name}@{name}", "--force")
+    if task.failures == failures:  # else the kept snapshot may show a partial revert
+        task.verify_snapshot(answer["before"], capture.image(volume, volume.size))
+    volume.replace(volume.snapshots[name])
+
+
+# Backups
+
+
+@operation()
+def incremental_backup(task: Task, volume: Volume, base: str | None = None) -> None:
+    _back_up(task, volume, base or snapshot(task, volume))
+    _restore_as_new_volume(task, volume, *_back_up(task, volume))
+
+
+@operation(exclusive=True)
+def restore_over_volume(task: Task, volume: Volume) -> None:
+    backup, image = _back_up(task, volume)
+    task.write(volume)
+    task.command("backup", "restore", backup, "--to", volume.name, "--overwrite",
+                 *_store(task, volume))
+    volume.replace(image)
+
+
+@operation()
+def prune_backups(task: Task, volume: Volume) -> None:
+    _back_up(task, volume)
+    newest = _back_up(task, volume)
+    task.command("backup", "prune", volume.name, "--keep", 1, *_store(task, volume),
+                 cleanup=lambda: _break_lock(task, volume))
+    task.command("backup", "verify", volume.name, *_store(task, volume))
+    _restore_as_new_volume(task, volume, *newest)
+
+
+# The cluster
+
+
+@operation(volumes=0)
+def drain(task: Task) -> None:
+    server = task.rng.choice(SERVERS)
+    task.command("server", "drain", server)
+    task.await_healing()
+    task.world.threads.sleep(2)  # it is not awaited: a volume of four mirrors cannot leave
+    task.command("server", "undrain", server)
+
+
+@operation(volumes=0)
+def rekey(task: Task) -> None:
+    task.command("volume", "rekey", "--all", "--master-key", task.world.cluster.key_files[1])
+
+
+@operation(volumes=0)
+def transfer_leadership(task: Task) -> None:
+    task.command("metadata", "transfer", task.rng.choice(PEERS))
+
+
+def _random_size(task: Task, mebibytes: int) -> int:
+    return task.rng.randrange(mebibytes) * MIB + task.rng.choice([0, 0, 512, 4096, 77312])
+
+
+def _master_key(task: Task, encrypted: bool) -> list[object]:
+    return ["--master-key", task.world.cluster.key_files[0]] if encrypted else []
+
+
+def _any_snapshot(task: Task, volume: Volume) -> str:
+    return task.rng.choice(list(volume.snapshots)) if volume.snapshots else snapshot(task, volume)
+
+
+def _snapshots_named(task: Task, volume: Volume, prefix: str) -> list[Json]:
+    rows = task.world.commands.attempt("snapshot", "list", volume.name)["snapshots"]
+    return [row for row in rows if row["name"].startswith(prefix) and row["state"] == "taken"]
+
+
+def _diff(task: Task, volume: Volume, since: str, before: Image) -> None:
+    name = snapshot(task, volume)
+    runs = task.command("snapshot", "diff", since, f"{volume.name}@{name}")["runs"]
+    check_diff(f"the diff from {since} to {volume.name}@{name}", before, volume.snapshots[name],
+               [(run["offset"], run["length"], run["zero"]) for run in runs])
+
+
+def _store_path(task: Task) -> pathlib.Path:
+    path = task.world.scratch / "store"
+    path.mkdir(exist_ok=True)
+    return path
+
+
+def _store(task: Task, volume: Volume) -> list[object]:
+    if not volume.encrypted:
+        return ["--store", _store_path(task)]
+    key = task.world.scratch / f"{volume.name}.key"
+    key.touch(0o600)
+    key.write_text("A" * 43 + "=\n")
+    return ["--store", _store_path(task), "--key", key]
+
+
+def _break_lock(task: Task, volume: Volume) -> None:
+    """The lock of a killed command would expire only after 15 minutes."""
+    (_store_path(task) / volume.name / "lock").unlink(missing_ok=True)
+
+
+def _back_up(task: Task, volume: Volume, source: str | None = None) -> tuple[str, Image]:
+    """Saves a snapshot, or else the volume in use. Returns the backup's full name and content."""
+    with Capture([volume]) as capture:
+        row = task.command("backup", "create", f"{volume.name}@{source}" if source else volume.name,
+                           *_store(task, volume),
+                           cleanup=lambda: _break_lock(task, volume))["backups"][-1]
+    return (f"{volume.name}@{row['name']}",
+            volume.snapshots[source] if source else capture.image(volume, row["size"]))
+
+
+def _restore_as_new_volume(task: Task, volume: Volume, backup: str, image: Image) -> None:
+    name = task.name("v")
+
+    def delete_partial_volume() -> None:
+        if any(row["name"] == name for row in task.query("volume", "list")["volumes"]):
+            task.world.commands.attempt("volume", "delete", name, "--snapshots", "--force")
+
+    task.command("backup", "restore", backup, "--to", name, "--mirrors", task.rng.choice([2, 3]),
+                 *_master_key(task, volume.encrypted), *_store(task, volume),
+                 cleanup=delete_partial_volume)
+    task.verify(task.add(name, image.copy(), volume.encrypted))

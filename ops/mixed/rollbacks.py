@@ -1,0 +1,130 @@
+"""Steps in which a machine goes back in time or exists twice."""
+
+import contextlib
+import functools
+import pathlib
+import shutil
+import signal
+from collections.abc import Sequence
+
+from . import checks
+from .client import Client
+from .cluster import DUPLICATE, PEERS, SERVERS
+from .disk import run
+from .errors import Unavailable, Violation
+from .load import Step, step
+
+
+@step
+def roll_back_stopped_server(s: Step) -> None:
+    _roll_back_server(s, running=False, device_only=False, others_away=True)
+
+
+@step
+def roll_back_running_server(s: Step) -> None:
+    _roll_back_server(s, running=True, device_only=False, others_away=s.rng.random() < 0.5)
+
+
+@step
+def roll_back_device(s: Step) -> None:
+    _roll_back_server(s, running=s.rng.random() < 0.5, device_only=True,
+                      others_away=s.rng.random() < 0.5)
+
+
+@step
+def roll_back_peer(s: Step) -> None:
+    """The peer catches up, or refuses to start and gets an empty directory."""
+    cluster, peer = s.world.cluster, s.rng.choice(PEERS)
+    s.world.journal.note(f"  on {peer}", show=True)
+    with s.load():
+        image = _take_image(s, peer, running=s.rng.random() < 0.5)
+    with s.load():
+        cluster.kill([peer])
+        _restore(image, [cluster.data(peer)])
+        cluster.start(peer)
+        s.world.threads.require(lambda: cluster.ready(peer) or cluster.exited(peer),
+                                f"the rolled-back {peer} neither served nor exited")
+        if cluster.exited(peer):
+            s.world.journal.count("outcomes", "rolled-back peers refused")
+            cluster.kill([peer])
+            shutil.rmtree(cluster.data(peer))
+
+
+@step
+def duplicate_server(s: Step) -> None:
+    """A copy of a running server boots with another address."""
+    cluster, server = s.world.cluster, s.rng.choice(SERVERS)
+    s.world.journal.note(f"  on {server}", show=True)
+    _restore(_take_image(s, server, running=True),
+             [cluster.data(DUPLICATE), cluster.device(DUPLICATE)])
+    checks.await_redundancy(s.world)  # the original counts as alive again after its pause
+    with s.load():
+        cluster.start(DUPLICATE, identity=server)
+        s.world.threads.wait(lambda: cluster.ready(DUPLICATE) or cluster.exited(DUPLICATE),
+                             5 + 4 * s.world.commands.usual_seconds)
+        if cluster.ready(DUPLICATE):
+            raise Violation(f"a second process with the identity of the living {server} serves")
+        cluster.kill([DUPLICATE])
+
+
+def _roll_back_server(s: Step, running: bool, device_only: bool, others_away: bool) -> None:
+    world, cluster, server = s.world, s.world.cluster, s.rng.choice(SERVERS)
+    world.journal.note(f"  on {server}{', the others away' * others_away}", show=True)
+    with s.load():
+        image = _take_image(s, server, running)
+    checks.await_redundancy(world)
+    world.threads.run_all([functools.partial(s.task().write, volume)
+                           for volume in world.shared_volumes()])
+    _stop_redundant_server(s, server, s.rng.choice([signal.SIGTERM, signal.SIGKILL]))
+    if others_away:
+        cluster.stop([other for other in SERVERS if other != server])
+    _restore(image, [cluster.device(server)] + ([] if device_only else [cluster.data(server)]))
+    cluster.start(server)
+    world.threads.require(lambda: cluster.ready(server) or cluster.exited(server),
+                          f"the rolled-back {server} did not start")
+    world.threads.run_all([functools.partial(_read_if_served, world.client(volume, s.rng), server)
+                           for volume in world.shared_volumes()])
+    cluster.heal()
+    checks.check_contents(world, s.rng)
+
+
+def _read_if_served(client: Client, server: str) -> None:
+    with client, contextlib.suppress(Unavailable):
+        client.attach(server, timeout=8)
+        client.read_everything()
+
+
+def _stop_redundant_server(s: Step, server: str, number: int) -> None:
+    """Stops it at a time when it holds no extent's only in-sync mirror: that data would be lost."""
+    for _ in s.world.threads.poll():
+        checks.await_redundancy(s.world)
+        s.world.cluster.stop([server], number)
+        if all(any(mirror["extent"] == extent["id"] and mirror["inSync"]
+                   and mirror["server"] != server for mirror in view["mirrors"])
+               for view in checks.show_volumes(s.world).values() for extent in view["extents"]):
+            return
+        s.world.cluster.heal()
+    raise Violation(f"{server} keeps holding the only in-sync mirror of an extent")
+
+
+def _take_image(s: Step, machine: str, running: bool) -> pathlib.Path:
+    cluster, image = s.world.cluster, s.world.scratch / "machine-image"
+    if running:
+        cluster.pause([machine])
+        cluster.await_paused(machine)
+    else:
+        cluster.stop([machine])
+    run("cp", "-a", "--sparse=always", cluster.disks[machine].path, image)
+    if running:
+        cluster.resume([machine])
+    s.world.journal.note(f"took an image of the {'running' if running else 'stopped'} {machine}")
+    return image
+
+
+def _restore(image: pathlib.Path, directories: Sequence[pathlib.Path]) -> None:
+    for directory in directories:
+        if directory.exists():
+            shutil.rmtree(directory)
+        run("cp", "-a", image / directory.name, directory)
+        run("sync", "--file-system", directory)
+    shutil.rmtree(image)

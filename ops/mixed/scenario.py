@@ -1,0 +1,46 @@
+"""A whole run: steps from a shuffled deck, then the final checks."""
+
+import itertools
+import random
+import time
+from collections.abc import Sequence
+
+from . import checks, composites, faults, rollbacks  # noqa: F401 - they register their steps
+from .client import REQUESTS
+from .deck import Deck
+from .errors import SetupError
+from .load import STEPS, Step
+from .operations import OPERATIONS
+from .world import World
+
+STEP_NAMES, OPERATION_NAMES = sorted(STEPS), sorted(OPERATIONS)
+
+
+def run(world: World, seed: int, minutes: float, step_names: Sequence[str],
+        operation_names: Sequence[str], partial: bool) -> None:
+    end = time.monotonic() + 60 * minutes
+    steps = Deck(step_names, random.Random(f"{seed} steps"))
+    operations = Deck(operation_names, random.Random(f"{seed} operations"))
+    world.cluster.create()
+    Step(world, random.Random(f"{seed} 0"), 0, operations).balance_volumes()
+    for number in itertools.count(1):
+        name = steps.draw()
+        world.journal.note(f"step {number}: {name}", show=True)
+        STEPS[name](Step(world, random.Random(f"{seed} {number}"), number, operations))
+        world.journal.count("steps", name)
+        if number % 4 == 0:
+            checks.check_lists(world)
+        if time.monotonic() >= end and (partial or steps.all_drawn and operations.all_drawn):
+            break
+    world.journal.note("final checks", show=True)
+    checks.check_lists(world)
+    checks.await_redundancy(world)
+    checks.check_contents(world, random.Random(f"{seed} end"))
+    checks.check_devices(world)
+    expected = {"steps": sorted(steps.drawn) if partial else step_names,
+                "operations": sorted(operations.drawn) if partial else operation_names,
+                "requests": ["write", "flush", "read"] if partial else REQUESTS}
+    missed = [name for group, names in expected.items() for name in names
+              if not world.journal.counts[group, name]]
+    if missed:
+        raise SetupError(f"not reached: {', '.join(missed)}")
