@@ -10,6 +10,11 @@ public interface CoordinatorPort {
     /** The monotonic clock, in nanoseconds. */
     long now();
 
+    /** What the loop knows of other servers and of its own pauses; by default nothing. */
+    default Liveness liveness() {
+        return new Liveness();
+    }
+
     /** Sends to a mirror on {@code server}, in order; silently dropped if its link is down. */
     void send(ServerId server, ToMirror message);
 

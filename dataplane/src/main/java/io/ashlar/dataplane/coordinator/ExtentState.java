@@ -9,6 +9,9 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumePolicy;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -16,7 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the parts of one extent's coordinator share: the extent's row as last known, the mirrors,
@@ -29,6 +31,7 @@ final class ExtentState {
     final Timing timing;
     final CoordinatorPort port;
     final VolumePolicy policy;
+    final FailureDetector detector;
 
     /** All mirrors of the extent, in sync or not. */
     private final Map<MirrorId, Peer> peers = new LinkedHashMap<>();
@@ -68,6 +71,7 @@ final class ExtentState {
         this.policy = policy;
         this.timing = timing;
         this.port = port;
+        this.detector = new FailureDetector(this, timing, port.liveness());
         this.usedUntil = port.now();
         peers.forEach(peer -> this.peers.put(peer.mirror(), peer));
         updateRequired();
@@ -97,11 +101,6 @@ final class ExtentState {
 
     boolean inUse() {
         return now() - usedUntil < 0;
-    }
-
-    /** How long a mirror may leave a question unanswered: longer if nobody waits for it. */
-    long patience() {
-        return inUse() ? timing.stallLimit() : Math.max(timing.stallLimit(), timing.slowLimit());
     }
 
     /** Whether the extent may have snapshots. */

@@ -4,6 +4,9 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Who is in sync: proposes the removal of a member that is gone, stalled or slow, and the addition
@@ -167,25 +169,24 @@ final class Membership {
     }
 
     private Optional<LeaveReason> whyRemove(Peer peer) {
-        long now = state.now();
         if (lost.contains(peer.mirror())) {
             return Optional.of(LeaveReason.LOST);
         }
         return switch (peer.state()) {
             case NONE ->
-                    peer.inStateFor(now) > state.timing.linkGrace()
+                    state.detector.unreachable(peer)
                             ? Optional.of(LeaveReason.UNREACHABLE)
                             : Optional.empty();
             case FENCING ->
-                    peer.inStateFor(now) > state.patience()
+                    state.detector.silent(peer)
                             ? Optional.of(LeaveReason.SILENT)
                             : Optional.empty();
             case FAILED -> Optional.of(LeaveReason.REFUSES);
             case READY -> {
-                if (peer.silentFor(now) > state.patience()) {
+                if (state.detector.silent(peer)) {
                     yield Optional.of(LeaveReason.SILENT);
                 }
-                if (slow(peer, now)) {
+                if (slow(peer)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
                 // Only when its replacement is in sync: a move never lowers redundancy.
@@ -197,11 +198,11 @@ final class Membership {
     }
 
     /** Slowness alone never takes a volume below its policy. */
-    private boolean slow(Peer peer, long now) {
+    private boolean slow(Peer peer) {
         if (state.row().inSync().size() <= state.policy.minInSync()) {
             return false;
         }
-        long then = now - state.timing.slowLimit();
+        long then = state.detector.slowSince();
         return writes.lacksSince(peer) - then < 0 || flushes.waitsSince(peer, then);
     }
 

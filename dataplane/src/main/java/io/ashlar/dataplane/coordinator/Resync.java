@@ -11,6 +11,9 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings one mirror back (PROTOCOL.md, "Resync"): 1. list what changed after the last shared seq,
@@ -455,11 +457,11 @@ final class Resync {
         long now = state.now();
         return switch (step) {
             case PROPOSED -> false;
-            case LISTING -> silent(now);
-            case COPYING -> silent(now) || bytesBehind(now) > FAR_BEHIND_BYTES;
+            case LISTING -> state.detector.silent(target);
+            case COPYING -> state.detector.silent(target) || bytesBehind(now) > FAR_BEHIND_BYTES;
             case JOINING -> {
-                long then = now - state.timing.slowLimit();
-                yield silent(now)
+                long then = state.detector.slowSince();
+                yield state.detector.silent(target)
                         || writes.lacksSince(target) - then < 0
                         || flushes.waitsSince(target, then);
             }
@@ -474,10 +476,6 @@ final class Resync {
             laggedAt = now;
         }
         return bytesUnderWay;
-    }
-
-    private boolean silent(long now) {
-        return target.silentFor(now) > state.patience();
     }
 
     void received(MirrorReply.Ready reply) {

@@ -6,6 +6,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.api.Command;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -144,7 +145,7 @@ final class Takeover {
                     trusted.add(peer);
                 }
             } else {
-                mayStillAnswer |= mayStillAnswer(peer);
+                mayStillAnswer |= state.detector.mayStillAnswer(peer, startedAt);
             }
         }
         Comparator<Peer> byPosition = Comparator.comparing(Peer::last);
@@ -181,27 +182,6 @@ final class Takeover {
                     .forEach(kept -> forgetful.add(kept.mirror()));
         }
         return refuses;
-    }
-
-    /**
-     * For the sake of redundancy only, a silent member is waited for: one that is connected as long
-     * as it may be keeping a promise to an older coordinator, any other as long as a busy server
-     * may need for a new link; and one whose server had lost its session with the metadata group
-     * (it is gone, frozen or cut off) no longer than its silence would be borne in service.
-     */
-    private boolean mayStillAnswer(Peer peer) {
-        long waited = state.now() - startedAt;
-        return switch (peer.state()) {
-            case FENCING ->
-                    peer.inStateFor(state.now())
-                            < (peer.expected()
-                                    ? 2 * state.timing.term()
-                                    : state.timing.stallLimit());
-            case NONE ->
-                    waited < (peer.expected() ? state.timing.term() : state.timing.linkGrace());
-            case FAILED -> false;
-            case READY -> false;
-        };
     }
 
     private void roll(List<Peer> chosen, Peer source) {
@@ -271,7 +251,7 @@ final class Takeover {
     private void fenceSilentAgain() {
         if (phase == Phase.ROLLING && keep.size() > 1) {
             keep.stream()
-                    .filter(peer -> peer.silentFor(state.now()) > state.timing.stallLimit())
+                    .filter(state.detector::silentInTakeover)
                     .findFirst()
                     .ifPresent(this::broken);
         }
@@ -285,7 +265,7 @@ final class Takeover {
     private void leaveHungBehind() {
         if (phase != Phase.ROLLING
                 || keep.size() < 2
-                || state.now() - rolledAt <= state.timing.slowLimit()) {
+                || rolledAt - state.detector.slowSince() >= 0) {
             return;
         }
         Peer laggard = keep.stream().min(Comparator.comparingLong(Peer::acked)).orElseThrow();

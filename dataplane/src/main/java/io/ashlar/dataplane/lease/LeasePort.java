@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.lease;
 
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.forward.Forwarder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.model.Origin;
@@ -14,6 +15,11 @@ public interface LeasePort extends Forwarder.Wire {
 
     /** The monotonic clock, in nanoseconds. */
     long now();
+
+    /** What the loop knows of other servers and of its own pauses; by default nothing. */
+    default Liveness liveness() {
+        return new Liveness();
+    }
 
     /** Whether the link to another server is up. */
     boolean up(ServerId server);

@@ -6,6 +6,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.coordinator.ByteAccess;
 import io.ashlar.dataplane.coordinator.CoordinatorPort;
+import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.OriginCopy;
 import io.ashlar.dataplane.coordinator.Redundancy;
@@ -20,6 +21,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -333,6 +335,11 @@ public final class ServedEpoch {
         @Override
         public long now() {
             return context.now();
+        }
+
+        @Override
+        public Liveness liveness() {
+            return context.port().liveness();
         }
 
         @Override

@@ -4,14 +4,17 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event loop that lends its thread, between two turns, to a call that hardly ever blocks. Waking
@@ -30,7 +33,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     /** A call that has taken so long blocks. It holds the loop up for one look more at most. */
     private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** Tasks keep sockets waiting no longer. */
+    /** Tasks keep sockets waiting no longer. Netty's own 1 s lets a busy server look frozen. */
     private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long RELIEVED = -1;
@@ -47,7 +50,13 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     private @Nullable Runnable borrower;
 
     GuardedLoop(IoEventLoopGroup parent, Executor threads, IoHandlerFactory handlers) {
-        super(parent, threads, handlers);
+        super(
+                parent,
+                threads,
+                handlers,
+                Integer.MAX_VALUE,
+                RejectedExecutionHandlers.reject(),
+                TimeUnit.NANOSECONDS.toMillis(TASKS_NANOS));
     }
 
     /**

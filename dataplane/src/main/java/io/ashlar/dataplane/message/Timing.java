@@ -7,9 +7,10 @@ import java.time.Duration;
  * matters for durability; {@code term} and the assumed drift matter for the freshness of reads.
  *
  * @param term T: how long a promise lasts
- * @param stallLimit how long an {@code Ask} may stay unanswered before the mirror counts as
- *     stalled; below T/2
- * @param linkGrace how long a broken link may take to come back before the mirror counts as gone
+ * @param stallLimit how long an {@code Ask} may stay unanswered before reads avoid the mirror;
+ *     below T/2
+ * @param linkGrace how long a link may be down before a mirror whose server refuses connections
+ *     counts as gone
  * @param slowLimit how long a write or flush may stay unanswered by a mirror that answers {@code
  *     Ask}
  * @param idleAfter how long after its last request an extent renews its promises
@@ -44,6 +45,11 @@ public record Timing(long term, long stallLimit, long linkGrace, long slowLimit,
     /** How often a coordinator renews a promise: T/4. */
     public long askEvery() {
         return term / 4;
+    }
+
+    /** How long a server may send nothing at all before it counts as frozen or cut off: 1.25 T. */
+    public long silenceLimit() {
+        return term + term / 4;
     }
 
     /** How often an idle volume asks the mirrors of one extent whether they are still its own. */

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.net;
 import io.ashlar.common.time.Grid;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -33,10 +34,10 @@ final class Heartbeat {
      * Does nothing until {@link #start}.
      *
      * @param suffered silence of the peer
-     * @param asks whether the peer answers this side's signs of life
+     * @param mayRest whether a link without messages may beat less often
      */
-    Heartbeat(Duration suffered, boolean asks, Listener listener) {
-        this.pace = new LinkPace(suffered, asks, System.nanoTime());
+    Heartbeat(Duration suffered, boolean mayRest, Listener listener) {
+        this.pace = new LinkPace(suffered, mayRest, System.nanoTime());
         this.listener = listener;
     }
 

@@ -88,7 +88,8 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         this.home = home;
         this.handler = handler;
         Buffers.useForLink(channel);
-        heartbeat = new Heartbeat(patience(endpoint.config()), called.isPresent(), new Signs());
+        boolean mayRest = called.filter(peer -> peer.shard() != PeerTarget.PROBE).isPresent();
+        heartbeat = new Heartbeat(patience(endpoint.config()), mayRest, new Signs());
         // A sign of life may wait behind megabytes on a slow network: that they go counts, too.
         outbox =
                 new Outbox(
@@ -107,6 +108,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     public void channelActive(ChannelHandlerContext ctx) {
         called.ifPresent(peer ->
                 sendHello(FrameType.HELLO, Hello.of(endpoint.self(), peer.server(), peer.shard())));
+        called.ifPresent(_ -> handler.connected());
         awaitHello(HELLO_CHECKS);
     }
 
@@ -153,6 +155,9 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
+        if (open && bytesRead > 0 && link.isPresent()) {
+            handler.heard(link.get());
+        }
         endpoint.metrics().received(framesRead, bytesRead);
         framesRead = 0;
         bytesRead = 0;
@@ -202,9 +207,11 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
+    /** Flushed at once: on a busy loop, the end of the turn lies behind all queued tasks. */
     private void sendSign(FrameType type) {
         writer.begin(type, 0, 0, 0, 0);
         outbox.add(writer);
+        outbox.flushUnlessBusy();
     }
 
     private void refused(Refusal refusal) {
@@ -272,6 +279,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     private void sendHello(FrameType type, Hello hello) {
         hello.encode(type, writer);
         outbox.add(writer);
+        outbox.flushUnlessBusy();
     }
 
     void send(S message) {

@@ -9,6 +9,15 @@ package io.ashlar.dataplane.net;
  */
 public interface LinkHandler<S, R> {
 
+    /**
+     * The peer's machine has accepted a connection; {@code up} or {@code failed} follows. Told to
+     * the side that connects.
+     */
+    default void connected() {}
+
+    /** Bytes have come over a link that is up, be it only a sign of life or a part of a frame. */
+    default void heard(PeerLink<S> link) {}
+
     /** The peer has said hello: messages may flow. */
     void up(PeerLink<S> link);
 

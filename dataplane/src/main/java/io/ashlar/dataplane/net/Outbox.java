@@ -107,6 +107,13 @@ final class Outbox {
         }
     }
 
+    /** Sends at once, unless the network still holds earlier chunks. */
+    void flushUnlessBusy() {
+        if (chunksInNetwork == 0) {
+            flush();
+        }
+    }
+
     /** Sends at once. */
     void flush() {
         handOver();

@@ -17,8 +17,10 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
+
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /** Accepts links from peers: requests come in, replies go out. Thread-safe. */
@@ -31,6 +33,9 @@ public final class PeerListener implements AutoCloseable {
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
 
+    /** Accepts, reads hellos and answers probes: it has no other work that could delay that. */
+    private final EventLoopGroup acceptor;
+
     private PeerListener(
             HostPort address,
             Endpoint endpoint,
@@ -38,11 +43,12 @@ public final class PeerListener implements AutoCloseable {
             IntFunction<EventLoop> home,
             LinkHandler<FromPeer, ToPeer> handler) {
         this.endpoint = endpoint;
-        this.home = home;
+        this.acceptor = Transport.of(loops).loops(1);
+        this.home = shard -> shard == PeerTarget.PROBE ? acceptor.next() : home.apply(shard);
         this.handler = handler;
         ChannelFuture bound =
                 new ServerBootstrap()
-                        .group(loops)
+                        .group(acceptor)
                         .channel(Transport.of(loops).listening(address.resolve()))
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
@@ -57,6 +63,7 @@ public final class PeerListener implements AutoCloseable {
                         .bind(address.resolve())
                         .awaitUninterruptibly();
         if (!bound.isSuccess()) {
+            stopAcceptor();
             throw new StorageException(
                     ErrorCode.IO, ListenFailure.text(address, bound.cause()), bound.cause());
         }
@@ -67,9 +74,9 @@ public final class PeerListener implements AutoCloseable {
      * Begins to listen.
      *
      * @param address port 0 for any free one
-     * @param loops accept connections and hear their hellos
+     * @param loops on which links live; the listener runs one more of their kind
      * @param home one of the loops, where a link lives whose hello names this shard, from 0 to
-     *     65,535
+     *     65,534
      * @param handler told of every link on that link's loop; shared by all of them
      * @throws StorageException {@code IO} if the address cannot be had
      */
@@ -118,5 +125,10 @@ public final class PeerListener implements AutoCloseable {
     public void close() {
         server.close().awaitUninterruptibly();
         accepted.close().awaitUninterruptibly();
+        stopAcceptor();
+    }
+
+    private void stopAcceptor() {
+        acceptor.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 }

@@ -13,6 +13,9 @@ import io.ashlar.common.id.ServerId;
  */
 public record PeerTarget(ServerId server, HostPort address, int shard) {
 
+    /** The shard of a link that only asks whether the peer's process runs (WIRE.md, "Probes"). */
+    public static final int PROBE = 0xFFFF;
+
     /** Checks the bound. */
     public PeerTarget {
         if (shard < 0 || shard > 0xFFFF) {

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.shard;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.coordinator.Redundancy;
 import io.ashlar.dataplane.forward.Forwarder;
@@ -26,14 +27,16 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One event loop and what lives on it. Everything but {@link #execute} and the accessors is called
@@ -53,6 +56,7 @@ public final class Shard implements AutoCloseable {
     private Optional<Placements> beside = Optional.empty();
     private final ControlPlane control;
 
+    private final Liveness liveness = new Liveness();
     private final Ticker ticker;
     private final LoopLender lender;
     private final AtomicLong events = new AtomicLong();
@@ -76,10 +80,10 @@ public final class Shard implements AutoCloseable {
         this.loop = loop;
         this.local = local;
         this.control = control;
-        this.ticker = new Ticker(loop, this::tick);
+        this.ticker = new Ticker(loop, liveness, this::tick);
         this.lender = new LoopLender(loop);
         this.mirrors = new MirrorHost(this, local, devices, lender);
-        this.links = new Links(this, index, peers);
+        this.links = new Links(this, index, peers, liveness);
         this.leases = new Leases(local, new Port(), control, new LeaseLog(notes));
         this.readers = new SnapshotReaders(this);
         this.snapshots = new OpenSnapshots(this);
@@ -204,6 +208,11 @@ public final class Shard implements AutoCloseable {
         }
 
         @Override
+        public Liveness liveness() {
+            return liveness;
+        }
+
+        @Override
         public boolean up(ServerId server) {
             return links.up(server);
         }
@@ -273,6 +282,7 @@ public final class Shard implements AutoCloseable {
         if (ticker.working()) {
             countEvent();
         }
+        links.tick();
         List<ServedEpoch> epochs = leases.epochs();
         for (ServedEpoch epoch : epochs) {
             try {

@@ -2,7 +2,9 @@ package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.common.time.Grid;
+import io.ashlar.dataplane.coordinator.Liveness;
 import io.netty.channel.EventLoop;
+
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +19,7 @@ final class Ticker {
     private static final int WORKING_TICKS = 8;
 
     private final EventLoop loop;
+    private final Liveness liveness;
     private final BooleanSupplier work;
     private final Latency delay = new Latency();
     private Optional<Future<?>> next = Optional.empty();
@@ -25,7 +28,8 @@ final class Ticker {
     private volatile long due = System.nanoTime();
 
     /** {@code work} is done at each tick, and says whether there was any. */
-    Ticker(EventLoop loop, BooleanSupplier work) {
+    Ticker(EventLoop loop, Liveness liveness, BooleanSupplier work) {
+        this.liveness = liveness;
         this.loop = loop;
         this.work = work;
     }
@@ -53,7 +57,9 @@ final class Ticker {
     }
 
     private void after(long nanos) {
-        due = System.nanoTime() + nanos;
+        long now = System.nanoTime();
+        due = now + nanos;
+        liveness.running(now, due);
         next = Optional.of(loop.schedule(this::tick, nanos, TimeUnit.NANOSECONDS));
     }
 

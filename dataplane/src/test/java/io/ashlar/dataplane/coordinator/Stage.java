@@ -67,6 +67,11 @@ final class Stage implements CoordinatorPort {
     private final Map<MirrorId, ToMirror> newest = new HashMap<>();
     private final Map<MirrorId, ArrayDeque<MirrorRequest>> sent = new HashMap<>();
     private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
+    private final Liveness liveness = new Liveness();
+
+    /** Whose servers send signs of life. */
+    private final Set<MirrorId> audible = new HashSet<>();
+
     private final VolumeCoordinator coordinator;
     private final VolumeRow volume;
     private ExtentRow row;
@@ -192,7 +197,8 @@ final class Stage implements CoordinatorPort {
                         new CopyBudget(1 << 30, now),
                         this,
                         origin);
-        reached.forEach(mirror -> coordinator.link(serverOf(mirror), true));
+        List.of(A, B).forEach(mirror -> liveness.connectFailed(serverOf(mirror), now));
+        reached.forEach(this::linkReturns);
         coordinator.tick();
         coordinator.confirm(() -> {}); // as a client does that attaches
         pass(0);
@@ -212,6 +218,8 @@ final class Stage implements CoordinatorPort {
         for (long i = 0; i <= millis; i += 25) {
             now += Math.min(25, millis - i) * 1_000_000;
             coordinator.tick();
+            liveness.running(now, now + 25_000_000);
+            audible.forEach(mirror -> liveness.heard(serverOf(mirror), now));
             while (!answers.isEmpty()) {
                 answers.remove().run();
             }
@@ -268,12 +276,19 @@ final class Stage implements CoordinatorPort {
 
     /** A mirror's server dies, and nobody knows yet. */
     void dies(MirrorId mirror) {
+        lags(mirror);
+        audible.remove(mirror);
+    }
+
+    /** A mirror answers no {@code Ask} and no {@code Fence}, while its server is heard. */
+    void lags(MirrorId mirror) {
         gone.put(mirror, new ArrayDeque<>());
     }
 
     /** It was only slow. */
     void lives(MirrorId mirror) {
         answers.addAll(gone.remove(mirror));
+        audible.add(mirror);
     }
 
     /** A mirror writes what it is sent from now on, and says so. */
@@ -281,11 +296,22 @@ final class Stage implements CoordinatorPort {
         writing.add(mirror);
     }
 
+    /** A mirror's process has ended: its machine refuses connections. */
     void linkBreaks(MirrorId mirror) {
+        linkIsRedialled(mirror);
+        liveness.connectFailed(serverOf(mirror), now);
+    }
+
+    /** The link is down, and the greeting of the next is not answered yet. */
+    void linkIsRedialled(MirrorId mirror) {
+        audible.remove(mirror);
+        liveness.connecting(serverOf(mirror), now);
         coordinator.link(serverOf(mirror), false);
     }
 
     void linkReturns(MirrorId mirror) {
+        audible.add(mirror);
+        liveness.heard(serverOf(mirror), now);
         coordinator.link(serverOf(mirror), true);
     }
 
@@ -441,6 +467,11 @@ final class Stage implements CoordinatorPort {
     }
 
     @Override
+    public Liveness liveness() {
+        return liveness;
+    }
+
+    @Override
     public void send(ServerId server, ToMirror message) {
         MirrorId mirror = message.mirror();
         newest.put(mirror, message);
@@ -449,11 +480,12 @@ final class Stage implements CoordinatorPort {
                 sentTo(mirror).add(message.request());
                 Position last =
                         new Position(1, Optional.ofNullable(lasts.get(mirror)).orElseThrow());
-                answers.add(() ->
-                        reply(
-                                mirror,
-                                new MirrorReply.Fenced(
-                                        last, false, new BlockSet(), 0, room(mirror))));
+                gone.getOrDefault(mirror, answers)
+                        .add(() ->
+                                reply(
+                                        mirror,
+                                        new MirrorReply.Fenced(
+                                                last, false, new BlockSet(), 0, room(mirror))));
             }
             case MirrorRequest.Ask ask -> {
                 asks++;

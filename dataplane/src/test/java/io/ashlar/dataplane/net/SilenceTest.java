@@ -13,15 +13,18 @@ import io.ashlar.dataplane.net.wire.Frames;
 import io.ashlar.dataplane.net.wire.Hello;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.RandomMessages;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Links whose peer's kernel still answers and whose peer does not. */
 @Timeout(60)
@@ -131,6 +134,25 @@ class SilenceTest {
         ToMirror message = new RandomMessages(5).to(new MirrorRequest.Release());
         near.loop().execute(() -> near.send(message));
         assertEquals(message, rig.far.awaitMessage());
+    }
+
+    @Test
+    void aProbeIsAnsweredWhileEveryLoopOfTheServerIsBlocked() throws Exception {
+        rig.config = rig.config.withSilence(SILENCE.multipliedBy(100));
+        Socket caller = rig.raw(rig.listen(0).address());
+        Semaphore blocked = new Semaphore(0);
+        rig.loops.forEach(loop -> loop.execute(blocked::acquireUninterruptibly));
+        try {
+            Identity self = new Identity(Rig.CLUSTER, Rig.NEAR, 1);
+            Hello hello = new Hello(self, Rig.FAR, 2, 2, Hello.ROLE_PEER, PeerTarget.PROBE);
+            caller.getOutputStream().write(Frames.of(hello, FrameType.HELLO));
+            caller.getInputStream().readNBytes(welcome(2).length);
+            caller.getOutputStream().write(Frames.of(FrameType.PING, FrameType.HELLO));
+            byte[] pong = caller.getInputStream().readNBytes(FrameHeader.BYTES);
+            assertEquals(FrameType.PONG, Frames.decode(2, pong).getFirst());
+        } finally {
+            blocked.release(2);
+        }
     }
 
     private static byte[] welcome(int version) {

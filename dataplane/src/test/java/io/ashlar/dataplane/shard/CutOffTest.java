@@ -23,6 +23,7 @@ import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.PeerLink;
+import io.ashlar.dataplane.net.PeerTarget;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
@@ -38,6 +39,12 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,13 +56,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A server that reaches the metadata group, and none of a volume's mirrors. */
 @Timeout(60)
@@ -74,6 +78,7 @@ final class CutOffTest implements ControlPlane {
 
     private final MasterKeys keys = keys();
     private Optional<EarlierVersion> earlier = Optional.empty();
+    private final List<Integer> dialled = new CopyOnWriteArrayList<>();
     private final EventLoopGroup loops = Transport.best().loops(1);
     private final Shard shard =
             new Shard(
@@ -88,6 +93,7 @@ final class CutOffTest implements ControlPlane {
                             keys),
                     new Devices(List.of()),
                     (server, index, loop, handler) -> {
+                        dialled.add(index);
                         earlier.ifPresent(handler::up);
                         return () -> {};
                     },
@@ -177,6 +183,14 @@ final class CutOffTest implements ControlPlane {
         assertEquals(List.of(ErrorCode.HELD), outcome.failures);
         followPlansUntilReleased(ServerState.ALIVE, 2); // nobody wanted it
         assertEquals(2, epoch);
+    }
+
+    @Test
+    void aServerWhoseLinkDoesNotComeUpIsProbed() {
+        shard.start();
+        onLoop(() -> shard.volume(view(ServerState.ALIVE)).attach(new Outcome()));
+        Await.until(() -> dialled.size() > 1);
+        assertEquals(List.of(0, PeerTarget.PROBE), dialled);
     }
 
     /** A volume without clients is not taken over again and again when that brings nothing. */

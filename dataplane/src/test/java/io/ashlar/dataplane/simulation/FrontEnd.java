@@ -3,6 +3,7 @@ package io.ashlar.dataplane.simulation;
 import io.ashlar.common.crypt.MasterKeys;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.coordinator.Liveness;
 import io.ashlar.dataplane.forward.Forwarder;
 import io.ashlar.dataplane.forward.HostedSessions;
 import io.ashlar.dataplane.lease.ControlPlane;
@@ -15,6 +16,7 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.model.Origin;
+
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +24,12 @@ import java.util.Optional;
 /** The real leases and forwarding of one process, on simulated links, loop and clock. */
 final class FrontEnd implements LeasePort {
 
+    private static final long PING_EVERY = Nanos.millis(250);
+
+    /** For a process that is not frozen, which is never late. */
+    private static final long FAR_AHEAD = Nanos.seconds(1_000_000);
+
+    private final Liveness liveness = new Liveness();
     private final Life life;
     private final World world;
     private final SimulatedLoop loop;
@@ -81,6 +89,21 @@ final class FrontEnd implements LeasePort {
     }
 
     @Override
+    public Liveness liveness() {
+        return liveness;
+    }
+
+    /** The process stops running. */
+    void frozen() {
+        liveness.running(now(), now());
+    }
+
+    /** It has handled what came meanwhile. */
+    void thawed() {
+        liveness.running(now(), now() + FAR_AHEAD);
+    }
+
+    @Override
     public boolean up(ServerId server) {
         return line(server).isPresent();
     }
@@ -104,6 +127,7 @@ final class FrontEnd implements LeasePort {
         if (!lines.containsKey(server)) {
             Line line = new Line(server);
             lines.put(server, line);
+            liveness.connecting(server, now());
             life.after(world.chance().between(Nanos.micros(100), Nanos.millis(5)), line::dial);
         }
         return line(server).isPresent();
@@ -155,12 +179,29 @@ final class FrontEnd implements LeasePort {
                 connect(other.life().orElseThrow());
                 world.plant().linked(FrontEnd.this, server, true);
             } else {
+                if (other.refuses()) {
+                    liveness.connectFailed(server, now());
+                } else if (other.life().isPresent()) {
+                    liveness.connecting(server, now());
+                }
                 life.after(world.chance().between(Nanos.millis(20), Nanos.millis(150)), this::dial);
             }
         }
 
         private void connect(Life other) {
             link = Optional.of(new ForwardLink(FrontEnd.this, world.network().link(this, other)));
+            ping(link.get(), other);
+        }
+
+        /** A process that runs and is not cut off answers at once. */
+        private void ping(ForwardLink over, Life other) {
+            if (link.filter(over::equals).isEmpty()) {
+                return;
+            }
+            if (!other.over() && world.network().reaches(life, other.server())) {
+                liveness.heard(server, now());
+            }
+            life.after(PING_EVERY, () -> ping(over, other));
         }
 
         @Override
@@ -170,12 +211,14 @@ final class FrontEnd implements LeasePort {
 
         @Override
         public void arrived(FromMirror message) {
+            liveness.heard(server, now());
             world.plant().deliver(tenureOf(message.mirror()), message);
         }
 
         @Override
         public void linkBroke(Link broken) {
             link = Optional.empty();
+            liveness.connecting(server, now());
             world.trace().add(life.server().id().name(), "lost its link to " + server);
             world.plant().linked(FrontEnd.this, server, false);
             life.after(world.chance().between(Nanos.millis(1), Nanos.millis(150)), this::dial);

@@ -20,6 +20,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
+
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -254,6 +255,9 @@ final class Life {
     }
 
     void freeze() {
+        if (!frozen) {
+            frontEnd.frozen();
+        }
         frozen = true;
     }
 
@@ -261,6 +265,9 @@ final class Life {
         frozen = false;
         while (!backlog.isEmpty() && !frozen && !over) {
             backlog.remove().run();
+        }
+        if (!frozen) {
+            frontEnd.thawed();
         }
     }
 

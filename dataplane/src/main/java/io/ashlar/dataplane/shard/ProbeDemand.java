@@ -1,0 +1,49 @@
+package io.ashlar.dataplane.shard;
+
+import java.time.Duration;
+
+/**
+ * Decides when a link needs a probe beside it (WIRE.md, "Probes"). Time is passed in, as
+ * nanoseconds of a monotonic clock.
+ */
+final class ProbeDemand {
+
+    /** A healthy link in use brings a {@code PONG} every 250 ms. */
+    private static final long OVERDUE = Duration.ofMillis(300).toNanos();
+
+    /** A server that was late is likely to be late again. */
+    private static final long KEPT = Duration.ofSeconds(10).toNanos();
+
+    private boolean awaiting;
+    private long awaitingSince;
+    private boolean needed;
+    private long neededAt;
+
+    boolean awaiting() {
+        return awaiting;
+    }
+
+    /** Something was sent, or a link is being made. */
+    void await(long now) {
+        if (!awaiting) {
+            awaiting = true;
+            awaitingSince = now;
+        }
+    }
+
+    /** Something has come, or the attempt to connect has failed. */
+    void answered() {
+        awaiting = false;
+    }
+
+    /** Whether the probe should be open now. */
+    boolean needed(long now) {
+        if (awaiting && now - awaitingSince > OVERDUE) {
+            needed = true;
+            neededAt = now;
+        } else if (now - neededAt > KEPT) {
+            needed = false;
+        }
+        return needed;
+    }
+}
