@@ -3,6 +3,7 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentFlush;
 
 /** What a coordinator needs of the world. Called on the volume's one thread. */
 public interface CoordinatorPort {
@@ -23,6 +24,9 @@ public interface CoordinatorPort {
      * metadata group has answered; then {@code VolumeCoordinator.changed} is called.
      */
     void propose(Command.MemberChange change);
+
+    /** A flush has completed. The metadata group is told within seconds, if it can be reached. */
+    default void flushed(ExtentFlush flush) {}
 
     /** Tells the metadata group of a snapshot, again and again until it has heard. */
     void taken(Command.SnapshotTaken snapshot);

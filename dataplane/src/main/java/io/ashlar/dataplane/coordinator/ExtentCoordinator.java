@@ -19,6 +19,7 @@ import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
@@ -149,6 +150,7 @@ final class ExtentCoordinator implements Writes.Listener {
      * @param found mirrors that are not known here yet
      */
     void replanned(ExtentRow read, List<Peer> found) {
+        stepDownIfRolledBack(read.flushed().seq());
         if (phase == Phase.DOWN || read.planVersion() < state.row().planVersion()) {
             return;
         }
@@ -431,6 +433,9 @@ final class ExtentCoordinator implements Writes.Listener {
         if (peer.state() != Peer.State.FENCING) {
             return;
         }
+        if (answer.last().epoch() == state.epoch && stepDownIfRolledBack(answer.last().seq())) {
+            return;
+        }
         peer.fenced(answer, state.now());
         writes.count(peer);
         if (phase == Phase.TAKING_OVER) {
@@ -443,6 +448,22 @@ final class ExtentCoordinator implements Writes.Listener {
             peer.reset(state.now()); // fenced again should it be wanted after all
         }
         renewals.renew(peer);
+    }
+
+    /**
+     * A machine that is restored with its memory resumes this epoch at an earlier seq. It would
+     * give out positions a second time, and copy its old blocks over newer ones (H35).
+     *
+     * @param seenElsewhere a seq that the tables or a mirror have from this epoch or an earlier one
+     * @return whether it has stepped down
+     */
+    private boolean stepDownIfRolledBack(long seenElsewhere) {
+        if (phase == Phase.ACTIVE && seenElsewhere > writes.lastSeq()) {
+            stepDown(
+                    "this server was rolled back: change %d of extent %s exists, but its own last change is %d"
+                            .formatted(seenElsewhere, state.extent(), writes.lastSeq()));
+        }
+        return phase == Phase.DOWN;
     }
 
     /** A member's new session: it gets what it missed, unless it lost what it had. */
@@ -526,6 +547,9 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         if (!membership.answered(change, result)) {
             stepDown("the lease is under epoch " + result.leaseEpoch());
+            return;
+        }
+        if (stepDownIfRolledBack(state.row().flushed().seq())) {
             return;
         }
         if (change instanceof Command.AddMember add) {

@@ -5,6 +5,9 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.FlushedPosition;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -133,6 +136,7 @@ final class Flushes {
             return;
         }
         List<Reply<Done>> done = new ArrayList<>();
+        long before = durable;
         open.values()
                 .removeIf(flush -> {
                     boolean complete = complete(flush);
@@ -142,7 +146,17 @@ final class Flushes {
                     }
                     return complete;
                 });
+        if (durable > Math.max(before, 0)) {
+            report();
+        }
         done.forEach(reply -> reply.done(Done.DONE));
+    }
+
+    /** Members may hold an earlier coordinator's last change under different epochs. */
+    private void report() {
+        long epoch = durable >= writes.firstSeq() ? state.epoch : 0;
+        state.port.flushed(
+                new ExtentFlush(state.extent(), state.epoch, new FlushedPosition(epoch, durable)));
     }
 
     private boolean complete(Flush flush) {

@@ -3,6 +3,7 @@ package io.ashlar.dataplane.coordinator;
 /** Why a member leaves the in-sync set, in the words of logs. */
 enum LeaveReason {
     LOST("its device failed, is full or lost data"),
+    ROLLED_BACK("it was rolled back to an older state"),
     UNREACHABLE("its server cannot be reached"),
     SILENT("it does not answer"),
     REFUSES("it refuses"),

@@ -3,9 +3,11 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.Rollback;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentRow;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -156,15 +158,27 @@ final class Takeover {
                 && answered.size() == state.row().inSync().size()
                 && !answered.isEmpty()) {
             // The power of them all was lost (P5): the one that holds most goes on, alone.
-            lossy = true;
-            Peer best = answered.stream().max(byPosition).orElseThrow();
-            roll(List.of(best), best);
+            // If all were rolled back, only an operator can give up the flushed data (P6).
+            answered.stream()
+                    .filter(peer -> !rolledBack(peer))
+                    .max(byPosition)
+                    .ifPresent(best -> {
+                        lossy = true;
+                        roll(List.of(best), best);
+                    });
         }
         // else: wait. A silent member may hold what no other does, and only it (P6).
     }
 
     private boolean mayBeTrusted(Peer peer) {
-        return !peer.suspect() && !forgetful.contains(peer.mirror());
+        return !peer.suspect() && !forgetful.contains(peer.mirror()) && !rolledBack(peer);
+    }
+
+    /** Whether the tables know of a later state than the mirror has (H33). */
+    private boolean rolledBack(Peer peer) {
+        ExtentRow row = state.row();
+        return row.rolledBack().contains(peer.mirror())
+                || Rollback.lacksFlushedData(peer.last(), peer.stale(), row.flushed());
     }
 
     /**
@@ -332,6 +346,9 @@ final class Takeover {
     }
 
     private LeaveReason whyLeft(Peer peer) {
+        if (peer.ready() && rolledBack(peer)) {
+            return LeaveReason.ROLLED_BACK;
+        }
         return switch (peer.state()) {
             case NONE -> LeaveReason.UNREACHABLE;
             case FENCING -> LeaveReason.SILENT;

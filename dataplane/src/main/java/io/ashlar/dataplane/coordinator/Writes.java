@@ -10,6 +10,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,6 +66,8 @@ final class Writes {
     /** Whether all changes queue, for a snapshot of several volumes. */
     private boolean holds;
 
+    private long firstSeq = 1;
+
     /** Of the next change; none is given twice in an epoch. */
     private long nextSeq = 1;
 
@@ -78,8 +81,14 @@ final class Writes {
 
     /** The epoch's first seq is fixed. */
     void begin(long firstSeq) {
+        this.firstSeq = firstSeq;
         nextSeq = firstSeq;
         committed = firstSeq - 1;
+    }
+
+    /** Of the first change under this epoch. */
+    long firstSeq() {
+        return firstSeq;
     }
 
     long lastSeq() {

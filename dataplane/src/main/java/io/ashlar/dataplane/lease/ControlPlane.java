@@ -3,7 +3,9 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -27,6 +29,11 @@ public interface ControlPlane {
     void propose(
             Command.MemberChange change,
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer);
+
+    /**
+     * Has a completed flush recorded within seconds, batched with others. No caller waits for it.
+     */
+    default void flushed(ExtentFlush flush) {}
 
     /**
      * Asks once for the lease of a volume for this process; {@code HELD} if another server that is

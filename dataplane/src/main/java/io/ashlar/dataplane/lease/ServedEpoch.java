@@ -17,6 +17,7 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
@@ -352,6 +353,11 @@ public final class ServedEpoch {
             Consumer<Answer.MemberResult> then =
                     unlessOver(result -> coordinator.changed(change, result));
             context.control().propose(change, (_, result) -> then.accept(result));
+        }
+
+        @Override
+        public void flushed(ExtentFlush flush) {
+            context.control().flushed(flush);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.journal.Rollback;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
@@ -18,9 +19,12 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.metadata.model.FlushedPosition;
+
+import org.jspecify.annotations.Nullable;
+
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One mirror: admits coordinators' sessions in the order of their epochs and applies their changes
@@ -99,6 +103,11 @@ public final class Mirror {
     /** Whether the device holds it. */
     public boolean exists() {
         return label != null;
+    }
+
+    /** Whether it lacks data that the tables record as flushed on every in-sync mirror. */
+    public boolean lacks(FlushedPosition flushed) {
+        return Rollback.lacksFlushedData(journal.last(), journal.stale(), flushed);
     }
 
     /**

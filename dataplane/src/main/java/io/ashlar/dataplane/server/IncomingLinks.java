@@ -8,21 +8,37 @@ import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
+import io.ashlar.metadata.model.Holder;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.List;
 
 /** Hands what other servers ask to the shards of the mirrors and volumes that they ask for. */
 final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
 
+    private static final Logger LOG = LoggerFactory.getLogger(IncomingLinks.class);
+
+    private final Holder self;
     private final Placements placements;
     private final List<Shard> shards;
 
-    IncomingLinks(Placements placements, List<Shard> shards) {
+    IncomingLinks(Holder self, Placements placements, List<Shard> shards) {
+        this.self = self;
         this.placements = placements;
         this.shards = shards;
     }
 
     @Override
-    public void up(PeerLink<FromPeer> link) {}
+    public void up(PeerLink<FromPeer> link) {
+        // A server never dials itself: this is how a refused duplicate announces itself.
+        if (link.peer().server().equals(self.server()) && link.peer().nonce() != self.nonce()) {
+            LOG.error(
+                    "a second process claims to be server '{}', and the metadata group has refused it: was this machine cloned? Give the clone another name and empty directories",
+                    self.server());
+        }
+    }
 
     @Override
     public void received(PeerLink<FromPeer> link, ToPeer message) {

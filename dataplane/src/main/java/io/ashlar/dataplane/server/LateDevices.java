@@ -4,11 +4,13 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Command.OfferedDevice;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes in devices whose disks are mounted late. The cluster is asked first: what lies on a disk
@@ -49,8 +51,8 @@ final class LateDevices {
             others.remove(store);
             try {
                 offer.accept(devices.offeredBut(others));
-                waiting.remove(store);
                 take.accept(store);
+                waiting.remove(store);
             } catch (StorageException e) {
                 if (e.code() == ErrorCode.UNAVAILABLE) {
                     throw e; // nobody has refused it

@@ -10,10 +10,15 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +27,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Carries the shards' wishes to the metadata group, each on a virtual thread of its own. */
 final class MetadataControl implements ControlPlane, AutoCloseable {
@@ -34,11 +37,13 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
     private final MetadataClient client;
     private final Holder self;
     private final Proposals proposals;
+    private final FlushReports flushes;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     MetadataControl(MetadataClient client, Holder self) {
         this.client = client;
         this.self = self;
+        this.flushes = new FlushReports(client, System::nanoTime);
         this.proposals = new Proposals(command -> untilAnswered(command));
     }
 
@@ -71,6 +76,16 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
             Command.MemberChange change,
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {
         proposals.add(change, answer);
+    }
+
+    @Override
+    public void flushed(ExtentFlush flush) {
+        flushes.add(flush);
+    }
+
+    /** Its owner has them sent. */
+    FlushReports flushes() {
+        return flushes;
     }
 
     @Override

@@ -5,10 +5,15 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Command.OfferedDevice;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +32,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The devices that a server was told to use, opened: all of them, or none. Those whose disks are
@@ -260,7 +263,7 @@ final class OpenDevices implements AutoCloseable {
     }
 
     /** Where a device is. */
-    Path directory(LogStore store) {
+    Path directory(DeviceStore store) {
         return Optional.ofNullable(directories.get(store.device())).orElseThrow();
     }
 

@@ -9,14 +9,16 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerReport;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The server's standing with the metadata group: registered once, then kept alive by heartbeats.
@@ -55,7 +57,7 @@ final class Registration {
         registerInTime();
     }
 
-    /** The address may still be that of a server that has just moved away from it. */
+    /** The name or the address may still belong to a process whose session has yet to expire. */
     private void registerInTime() {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -63,7 +65,8 @@ final class Registration {
                 register();
                 return;
             } catch (StorageException e) {
-                if (e.code() != ErrorCode.UNAVAILABLE || System.nanoTime() - deadline > 0) {
+                boolean mayPass = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.HELD;
+                if (!mayPass || System.nanoTime() - deadline > 0) {
                     throw e;
                 }
                 LOG.debug("not registered yet", e);
@@ -108,6 +111,7 @@ final class Registration {
      * @param reconnect told whose clients are to connect anew
      * @param snapshots called as long as snapshots are to be taken of volumes held here
      * @return what this server has to ask for, if the group says
+     * @throws StorageException {@code FENCED} if another process has taken this server's place
      */
     Optional<Notice> heartbeat(
             ServerReport report,

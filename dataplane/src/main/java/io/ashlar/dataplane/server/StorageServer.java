@@ -38,6 +38,10 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -47,8 +51,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -70,6 +77,9 @@ public final class StorageServer implements AutoCloseable {
     private static final Duration FORMING = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
 
+    private static final Logger LOG = LoggerFactory.getLogger(StorageServer.class);
+
+    private final CompletableFuture<StorageException> replaced = new CompletableFuture<>();
     private final Deque<AutoCloseable> parts;
     private final ServerConfig config;
     private final HostPort nbdAddress;
@@ -115,14 +125,21 @@ public final class StorageServer implements AutoCloseable {
                         config.timing(),
                         copies,
                         config.security().keys());
-        Devices hosted = new Devices(devices.stores());
+        RollbackReports rollbacks = new RollbackReports(client, self);
+        DeviceGenerations generations = new DeviceGenerations(client, rollbacks);
+        List<Command.OfferedDevice> offered = generations.advance(devices.offered());
+        List<LogStore> rolledBack =
+                devices.stores().stream().filter(generations::rolledBack).toList();
+        List<LogStore> current =
+                devices.stores().stream().filter(store -> !rolledBack.contains(store)).toList();
+        Devices hosted = new Devices(current);
         List<Shard> shards = new ArrayList<>();
         for (int i = 0; i < config.shards(); i++) {
             EventLoop loop = loops.next();
             shards.add(new Shard(i, loop, local, hosted, addresses, control, notes::noted));
         }
         Placements placements = new Placements(shards);
-        devices.stores().forEach(store -> recover(store, placements));
+        current.forEach(store -> recover(store, store.recovered(), placements));
         shards.forEach(shard -> onLoop(shard, () -> shard.start(placements)));
         parts.push(() -> shards.forEach(shard -> onLoop(shard, shard::close)));
 
@@ -133,7 +150,7 @@ public final class StorageServer implements AutoCloseable {
                                 endpoint,
                                 loops,
                                 placements::home,
-                                new IncomingLinks(placements, shards)));
+                                new IncomingLinks(self, placements, shards)));
         peerAddress = config.peerAt(peers.address().port());
         NbdServer nbd =
                 closing(
@@ -148,8 +165,11 @@ public final class StorageServer implements AutoCloseable {
         int port = ((InetSocketAddress) nbd.addresses().getFirst()).getPort();
         nbdAddress = config.nbdAt(port);
 
+        EventLoop loop = loops.next();
+        BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial =
+                (row, handler) -> connect(loop, endpoint, row, handler);
         Registration registration =
-                new Registration(
+                register(
                         client,
                         cluster,
                         new Command.RegisterServer(
@@ -159,8 +179,20 @@ public final class StorageServer implements AutoCloseable {
                                 config.zone(),
                                 peerAddress,
                                 nbdAddress,
-                                devices.offered()),
-                        copies::share);
+                                offered),
+                        copies,
+                        dial);
+        Consumer<LogStore> host =
+                store -> {
+                    recover(
+                            store,
+                            generations.rolledBack(store)
+                                    ? generations.quarantine(store, devices.directory(store))
+                                    : store.recovered(),
+                            placements);
+                    hosted.add(store); // not before: a shard would take its mirrors for new
+                };
+        rolledBack.forEach(host);
         Notices notices = new Notices();
         Upkeep upkeep =
                 new Upkeep(
@@ -172,12 +204,7 @@ public final class StorageServer implements AutoCloseable {
                         devices.stores(),
                         notices);
         upkeep.readAddresses();
-        EventLoop loop = loops.next();
-        ReachCheck reach =
-                closing(
-                        new ReachCheck(
-                                config.server(),
-                                (row, handler) -> connect(loop, endpoint, row, handler)));
+        ReachCheck reach = closing(new ReachCheck(config.server(), dial::apply));
         ServerMetrics shown = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
         parts.push(client::endRest);
@@ -211,12 +238,27 @@ public final class StorageServer implements AutoCloseable {
                 pace::pause,
                 "heartbeat",
                 () ->
-                        notices.heard(
-                                registration.heartbeat(
-                                        pace.begin(),
-                                        handover -> handOver(placements, handover),
-                                        reconnections::heard,
-                                        followPlans)));
+                        stopIfReplaced(() ->
+                                notices.heard(
+                                        registration.heartbeat(
+                                                pace.begin(),
+                                                handover -> handOver(placements, handover),
+                                                reconnections::heard,
+                                                followPlans))));
+        chores.paced(
+                FlushReports.INTERVAL,
+                control.flushes()::pause,
+                "flushes",
+                control.flushes()::send);
+        RollbackCheck rollbackCheck =
+                new RollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
+        Runnable checkRollbacks =
+                chores.whileNeeded(
+                        RollbackCheck.INTERVAL,
+                        rollbackCheck::due,
+                        "rollbacks",
+                        rollbackCheck::run);
+        notices.onChange(Notice::servers, checkRollbacks);
         chores.polled(
                 CHECK_REACH,
                 () -> reach.hasWork(addresses.known(), System.nanoTime()),
@@ -247,12 +289,8 @@ public final class StorageServer implements AutoCloseable {
         LateDevices late =
                 new LateDevices(
                         devices,
-                        registration::offer,
-                        store -> {
-                            recover(store, placements);
-                            hosted.add(store); // not before: a shard would take its mirrors for new
-                            watch.accept(store);
-                        });
+                        all -> registration.offer(generations.advance(all)),
+                        host.andThen(watch).andThen(_ -> checkRollbacks.run()));
         chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
     }
 
@@ -298,6 +336,48 @@ public final class StorageServer implements AutoCloseable {
         }
     }
 
+    private static Registration register(
+            MetadataClient client,
+            ClusterId cluster,
+            Command.RegisterServer command,
+            CopyShare copies,
+            BiFunction<ServerRow, LinkHandler<ToPeer, FromPeer>, Runnable> dial) {
+        try {
+            return new Registration(client, cluster, command, copies::share);
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.HELD) {
+                DuplicateWarning.send(client, command.server(), dial);
+            }
+            throw e;
+        }
+    }
+
+    /** A replaced process has outdated mirrors and leases: it must serve nothing more. */
+    private void stopIfReplaced(Runnable heartbeat) {
+        try {
+            heartbeat.run();
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.FENCED) {
+                throw e;
+            }
+            LOG.error("this server stops: {}", e.getMessage());
+            // On another thread, because closing interrupts this one.
+            Thread.ofPlatform()
+                    .name("replaced")
+                    .start(() -> {
+                        close();
+                        replaced.complete(e);
+                    });
+        }
+    }
+
+    /**
+     * Completes, with the reason, when this server has stopped because another process replaced it.
+     */
+    public CompletionStage<StorageException> replaced() {
+        return replaced.minimalCompletionStage();
+    }
+
     private static Runnable connect(
             EventLoop loop,
             Endpoint endpoint,
@@ -332,8 +412,8 @@ public final class StorageServer implements AutoCloseable {
         return new DeviceWatch(store, directory, counted);
     }
 
-    private static void recover(LogStore store, Placements placements) {
-        for (StoredMirror mirror : store.recovered()) {
+    private static void recover(LogStore store, List<StoredMirror> mirrors, Placements placements) {
+        for (StoredMirror mirror : mirrors) {
             Shard shard = placements.place(mirror.id(), mirror.label().volume());
             onLoop(shard, () -> shard.mirrors().recovered(store, mirror));
         }
@@ -373,7 +453,7 @@ public final class StorageServer implements AutoCloseable {
 
     /** Steps down from its volumes, syncs its devices, ends everything that it started. */
     @Override
-    public void close() {
+    public synchronized void close() {
         Closing.all(parts);
     }
 }

@@ -23,7 +23,9 @@ import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.EpochStart;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotGroup;
@@ -64,6 +66,7 @@ final class Stage implements CoordinatorPort {
 
     private final Set<MirrorId> writing = new HashSet<>();
     private final List<Note> notes = new ArrayList<>();
+    private final List<FlushedPosition> flushes = new ArrayList<>();
     private final Map<MirrorId, ToMirror> newest = new HashMap<>();
     private final Map<MirrorId, ArrayDeque<MirrorRequest>> sent = new HashMap<>();
     private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
@@ -140,6 +143,20 @@ final class Stage implements CoordinatorPort {
         return new Stage(List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
     }
 
+    /** Both mirrors are in sync and end at these seqs, the tables record a flush, no link is up. */
+    static Stage flushedThrough(long seq, long lastOfA, long lastOfB) {
+        return new Stage(
+                List.of(A, B),
+                1L << 40,
+                1L << 40,
+                lastOfA,
+                lastOfB,
+                List.of(),
+                Optional.empty(),
+                2,
+                new FlushedPosition(1, seq));
+    }
+
     /** Both mirrors are in sync, one is enough, and B is to go. */
     static Stage retiringB() {
         Stage stage =
@@ -167,6 +184,28 @@ final class Stage implements CoordinatorPort {
             List<MirrorId> reached,
             Optional<BlockSource> origin,
             int wanted) {
+        this(
+                inSync,
+                roomOfA,
+                roomOfB,
+                lastOfA,
+                lastOfB,
+                reached,
+                origin,
+                wanted,
+                FlushedPosition.NONE);
+    }
+
+    private Stage(
+            List<MirrorId> inSync,
+            long roomOfA,
+            long roomOfB,
+            long lastOfA,
+            long lastOfB,
+            List<MirrorId> reached,
+            Optional<BlockSource> origin,
+            int wanted,
+            FlushedPosition flushed) {
         rooms.put(A, roomOfA);
         rooms.put(B, roomOfB);
         lasts.put(A, lastOfA);
@@ -174,7 +213,8 @@ final class Stage implements CoordinatorPort {
         row =
                 ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(A, B))
                         .withInSync(inSync)
-                        .withHistory(List.of(new EpochStart(1, 1)), 0);
+                        .withHistory(List.of(new EpochStart(1, 1)), 0)
+                        .withFlushed(flushed);
         volume =
                 new VolumeRow(
                         row.volume(),
@@ -240,6 +280,26 @@ final class Stage implements CoordinatorPort {
 
     private void plan(SnapshotRow snapshot) {
         replan(List.of(snapshot));
+    }
+
+    /** The tables record a flush; the coordinator sees it with the next row that it gets. */
+    void recordFlush(long seq) {
+        row = row.withFlushed(new FlushedPosition(EPOCH, seq));
+    }
+
+    /** The coordinator's server reads the rows. */
+    void readRows() {
+        replan(List.of());
+    }
+
+    /** Where flushes were reported to have reached, in order. */
+    List<FlushedPosition> flushes() {
+        return flushes;
+    }
+
+    @Override
+    public void flushed(ExtentFlush flush) {
+        flushes.add(flush.position());
     }
 
     private void replan(List<SnapshotRow> snapshots) {

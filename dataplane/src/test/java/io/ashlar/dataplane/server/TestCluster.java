@@ -18,6 +18,10 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -33,8 +37,6 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A metadata peer and three storage servers in this process. Groups of three are tested in their
@@ -129,8 +131,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    private ServerConfig config(String name) {
-        Path home = directory.resolve(name);
+    private ServerConfig config(String name, Path home) {
         return new ServerConfig(
                 new ServerId(name),
                 "zone-" + name,
@@ -158,12 +159,31 @@ final class TestCluster implements AutoCloseable {
         MetadataClient own = around.apply(RaftMetadataClient.connect(metadata));
         StorageServer server =
                 StorageServer.start(
-                        setUp.apply(config(name)),
+                        setUp.apply(config(name, home(name))),
                         own,
                         metrics.computeIfAbsent(name, n -> new Metrics()));
         servers.put(name, server);
         parts.push(own);
         parts.push(server);
+    }
+
+    /** Starts a second process of a server from a copy of its directory, at other addresses. */
+    StorageServer startCopy(String name, Path home) {
+        MetadataClient own = RaftMetadataClient.connect(metadata);
+        parts.push(own);
+        StorageServer copy =
+                StorageServer.start(setUp.apply(config(name, home)), own, new Metrics());
+        parts.push(copy);
+        return copy;
+    }
+
+    /** A server's directory, which has its device. */
+    Path home(String server) {
+        return directory.resolve(server);
+    }
+
+    StorageServer server(String name) {
+        return Objects.requireNonNull(servers.get(name), name);
     }
 
     void createVolume(String name, long bytes) {
@@ -215,7 +235,7 @@ final class TestCluster implements AutoCloseable {
 
     /** Where the one device of a server is. */
     Path device(String server) {
-        return directory.resolve(server).resolve("d");
+        return home(server).resolve("d");
     }
 
     /** The row of that device. */
@@ -251,7 +271,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     HostPort nbd(String server) {
-        return Objects.requireNonNull(servers.get(server), server).nbdAddress();
+        return server(server).nbdAddress();
     }
 
     /** Ends a server as an operator would. */

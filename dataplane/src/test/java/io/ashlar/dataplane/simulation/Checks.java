@@ -9,6 +9,7 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -81,6 +82,7 @@ final class Checks implements Watch {
                         new PositionsMeanOneContent(world),
                         new MembersAgree(world),
                         new TailsAreKept(),
+                        new RollbacksAreReal(world),
                         new ClientsAreLetGo(),
                         new MirrorsIdentical(world),
                         new SnapshotsAreTrue(world));

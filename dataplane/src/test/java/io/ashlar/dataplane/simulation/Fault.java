@@ -26,6 +26,8 @@ enum Fault {
     SYNC_FAILS,
     DISK_FULL,
     DEVICE_REPLACED,
+    ROLLED_BACK,
+    DUPLICATED,
     DRAIN,
     BIT_ROT,
     CLOCK_RATE,

@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.simulation;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
@@ -16,7 +15,6 @@ import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
@@ -25,8 +23,8 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /** One process of a server, from its start to its end: its mirrors and its coordinators. */
@@ -36,8 +34,6 @@ final class Life {
     private static final ServerReport ABLE =
             ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
 
-    private static final long CAPACITY = 1L << 40;
-
     private final Server server;
     private final World world;
     private final long nonce;
@@ -46,9 +42,13 @@ final class Life {
     private final ControlPlane control;
     private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
     private final FrontEnd frontEnd;
+    private final RollbackWatch rollbacks;
     private boolean frozen;
     private boolean over;
     private boolean registered;
+
+    /** Whether its device was rolled back and is not in use yet. */
+    private boolean quarantined;
 
     Life(Server server, long nonce) {
         this.server = server;
@@ -57,6 +57,7 @@ final class Life {
         this.tenures = new Tenures(this);
         this.control = new SimulatedControl(this);
         this.frontEnd = new FrontEnd(this, control);
+        this.rollbacks = new RollbackWatch(this);
     }
 
     Server server() {
@@ -74,6 +75,10 @@ final class Life {
 
     FrontEnd frontEnd() {
         return frontEnd;
+    }
+
+    RollbackWatch rollbacks() {
+        return rollbacks;
     }
 
     long now() {
@@ -108,7 +113,8 @@ final class Life {
         world.agenda().after(delay, () -> run(input));
     }
 
-    void begin() {
+    private void openDevice() {
+        quarantined = false;
         List<StoredMirror> found = server.device().open(this::run);
         for (StoredMirror stored : found) {
             MirrorShell port = new MirrorShell(this, stored.id());
@@ -116,6 +122,17 @@ final class Life {
                     Mirror.recovered(
                             world.plant().recovered(stored), world.setup().timing(), port));
             mirrors.put(stored.id(), port.mirror());
+        }
+        rollbacks.check(member ->
+                Optional.ofNullable(mirrors.get(member.mirror()))
+                        .map(mirror -> mirror.lacks(member.flushed()))
+                        .orElse(member.flushed().seq() > 0));
+    }
+
+    void begin() {
+        quarantined = rollbacks.advance();
+        if (!quarantined) {
+            openDevice();
         }
         frontEnd.begin();
         register();
@@ -127,18 +144,20 @@ final class Life {
     private void register() {
         new Errand(
                         this,
-                        new Command.RegisterServer(
-                                server.id(),
-                                new UUID(0x5, server.number()),
-                                nonce,
-                                "zone-" + server.number(),
-                                new HostPort("127.0.0.1", 7200 + server.number()),
-                                new HostPort("127.0.0.1", 10800 + server.number()),
-                                List.of(
-                                        new Command.OfferedDevice(
-                                                server.device().device(), "/disk", CAPACITY))),
-                        answer -> registered = true)
+                        server.registration(
+                                nonce, server.address(), server.device().generation().own()),
+                        this::registered)
                 .begin();
+    }
+
+    /** After a refusal the next heartbeat registers again. */
+    private void registered(Answer answer) {
+        if (answer instanceof Answer.Registered && !registered) {
+            registered = true;
+            if (quarantined) {
+                rollbacks.quarantine(this::openDevice);
+            }
+        }
     }
 
     private void heartbeat() {
@@ -228,7 +247,7 @@ final class Life {
 
     void received(long link, ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence fence
-                && !fence.device().equals(server.device().device())) {
+                && (quarantined || !fence.device().equals(server.device().device()))) {
             FromMirror notHere =
                     new FromMirror(
                             message.mirror(),
@@ -237,6 +256,9 @@ final class Life {
                             new MirrorReply.Failed(
                                     ErrorCode.NOT_FOUND, "no device " + fence.device()));
             world.network().link(link).ifPresent(to -> to.reply(notHere));
+            return;
+        }
+        if (quarantined) {
             return;
         }
         Mirror mirror =

@@ -1,13 +1,17 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Catalog;
 import io.ashlar.metadata.catalog.Repairs;
 import io.ashlar.metadata.catalog.Sessions;
+import io.ashlar.metadata.model.DeviceGeneration;
+import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,6 +57,14 @@ final class MetadataGroup {
 
     TablesView tables() {
         return catalog.tables();
+    }
+
+    /** With which a device was last registered. */
+    DeviceGeneration generation(DeviceId device) {
+        return tables().devices()
+                .get(device)
+                .map(DeviceRow::generation)
+                .orElse(DeviceGeneration.NONE);
     }
 
     /** The catalog itself, for what happens before the run begins. */

@@ -8,7 +8,9 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.dataplane.store.StoredMirror;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,6 +68,7 @@ final class ModelDevice implements DeviceStore {
     private boolean syncsFail;
     private boolean syncFailed;
     private int life;
+    private StoredGeneration generation = StoredGeneration.NONE;
 
     ModelDevice(DeviceId id, Agenda agenda, Chance chance, Watch watch) {
         this.id = id;
@@ -114,7 +117,24 @@ final class ModelDevice implements DeviceStore {
         return mirrors.values();
     }
 
+    StoredGeneration generation() {
+        return generation;
+    }
+
+    void generation(StoredGeneration next) {
+        generation = next;
+    }
+
     // ---- faults ----
+
+    /** A copy of all that was appended, to be put in this device's place later. */
+    ModelDevice image() {
+        ModelDevice copy = new ModelDevice(id, agenda, chance.split(), watch);
+        copy.generation = generation;
+        copy.syncFailed = syncFailed;
+        mirrors.forEach((mirror, stored) -> copy.mirrors.put(mirror, stored.image()));
+        return copy;
+    }
 
     /** The process died: of what was under way, each mirror keeps a prefix. */
     void crash() {

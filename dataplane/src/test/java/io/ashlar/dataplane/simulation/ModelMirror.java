@@ -17,6 +17,7 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,6 +76,7 @@ final class ModelMirror {
     private ArrayDeque<JournalRecord.Write> tail = new ArrayDeque<>();
     private long durableSeq;
     private long suspectSince;
+    private boolean fromImage;
 
     ModelMirror(MirrorId id, MirrorLabel label) {
         this.id = id;
@@ -93,6 +95,26 @@ final class ModelMirror {
 
     void standing(Standing next) {
         standing = next;
+    }
+
+    /** A copy for an image of its device. */
+    ModelMirror image() {
+        ModelMirror copy = new ModelMirror(id, label);
+        System.arraycopy(cells, 0, copy.cells, 0, cells.length);
+        copy.healed.addAll(healed);
+        copy.standing = standing;
+        copy.last = last;
+        copy.stale = new BlockSet(stale);
+        copy.cuts = cuts;
+        copy.tail = new ArrayDeque<>(tail);
+        copy.durableSeq = last.seq();
+        copy.fromImage = true;
+        return copy;
+    }
+
+    /** Whether it comes from an image and no resync has begun since. Only checkers know that. */
+    boolean fromImage() {
+        return fromImage;
     }
 
     /** Its power was lost: it may miss what was not synced. */
@@ -264,6 +286,7 @@ final class ModelMirror {
 
     private Undo resync(JournalRecord.ResyncStart start) {
         Undo undo = undo(start.start(), 0, 0);
+        fromImage = false;
         stale = new BlockSet(start.stale());
         cuts = start.cuts();
         tail = new ArrayDeque<>();

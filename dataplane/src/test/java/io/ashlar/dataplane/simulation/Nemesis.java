@@ -4,6 +4,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
+
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -21,6 +22,9 @@ final class Nemesis {
 
     private static final int LATE_PERCENT = 2;
 
+    private static final Set<Fault> LOSE_A_DEVICE =
+            EnumSet.of(Fault.DEVICE_REPLACED, Fault.ROLLED_BACK, Fault.DUPLICATED);
+
     private final World world;
     private final Chance chance;
     private final Agenda agenda;
@@ -29,6 +33,7 @@ final class Nemesis {
     private final Sides sides;
     private final Ambush ambush;
     private final Disaster disaster;
+    private final Images images;
     private boolean over;
 
     Nemesis(World world) {
@@ -38,9 +43,12 @@ final class Nemesis {
         this.sides = new Sides(world, this, chance.split());
         this.ambush = new Ambush(world, this, chance.split());
         this.disaster = new Disaster(world);
+        this.images = new Images(world, this, chance.split());
         boolean few = chance.oneIn(3);
         kinds.addAll(few ? drawFew() : drawMany());
-        if (kinds.contains(Fault.DEVICE_REPLACED)) {
+        if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains) && chance.oneIn(2)) {
+            kinds.removeAll(LOSE_A_DEVICE);
+        } else if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains)) {
             // With what is on a lost device, and the power of the other mirrors, everything may be
             // lost: then nobody may go on without an operator's word (P6).
             kinds.removeAll(List.of(Fault.POWER_LOSS, Fault.RACK_OUTAGE, Fault.SYNC_FAILS));
@@ -125,6 +133,8 @@ final class Nemesis {
             case CLIENT_RECONNECTS -> clientMoves();
             case DISK_STALLS, DISK_SLOW, DISK_FAILS, SYNC_FAILS, DISK_FULL -> disk(fault, server);
             case DEVICE_REPLACED -> replaceDevice(server);
+            case ROLLED_BACK -> images.rollBack(server);
+            case DUPLICATED -> images.duplicate(server);
             case DRAIN -> {
                 world.metadata().own(new Command.DrainServer(server.id(), true));
                 later(
@@ -182,6 +192,8 @@ final class Nemesis {
                     HAND_OVER,
                     CLIENT_RECONNECTS,
                     DEVICE_REPLACED,
+                    ROLLED_BACK,
+                    DUPLICATED,
                     DRAIN,
                     BIT_ROT,
                     CLOCK_RATE,
@@ -372,13 +384,20 @@ final class Nemesis {
         }
     }
 
+    private void replaceDevice(Server server) {
+        if (mayLoseDevice(server)) {
+            server.replaceDevice();
+            restartLater(server);
+        }
+    }
+
     /**
      * Only where every extent with a mirror there has another that is in sync, and nobody may be
      * about to take that out: the last good copy is never thrown away.
      */
-    private void replaceDevice(Server server) {
+    boolean mayLoseDevice(Server server) {
         if (world.metadata().setsMayShrink() || disaster.goesOn()) {
-            return;
+            return false;
         }
         for (ExtentRow row : world.rows()) {
             boolean here =
@@ -389,11 +408,10 @@ final class Nemesis {
                             .filter(m -> !world.location(m.id()).server().equals(server.id()))
                             .count();
             if (here && elsewhere == 0) {
-                return;
+                return false;
             }
         }
-        server.replaceDevice();
-        restartLater(server);
+        return true;
     }
 
     /** Spoils one copy of a block of which there is another. */

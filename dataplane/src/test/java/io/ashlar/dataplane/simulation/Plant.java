@@ -10,6 +10,7 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
@@ -18,6 +19,7 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
+
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -33,6 +35,16 @@ interface Plant {
     /** The nonce of a new process. */
     default long nonce(Server server, long drawn) {
         return drawn;
+    }
+
+    /** What a starting process stores of its device's generation. */
+    default StoredGeneration stores(StoredGeneration next) {
+        return next;
+    }
+
+    /** A clone, or the process that it replaced, registers. */
+    default Command.RegisterServer registers(Command.RegisterServer command) {
+        return command;
     }
 
     /** What recovery says of a mirror. */

@@ -64,6 +64,14 @@ enum PlantedBug {
     CHANGES_BEGIN_LATE("a snapshot's next change is missed", PlantsInSnapshots.SinceTheNext::new),
     CHANGES_OF_CLONE_FORGOTTEN("H28: nobody lists them", PlantsInClones.NoList::new),
     ORIGIN_LEFT_EARLY("H29: not everything is copied", PlantsInClones.LeftEarly::new),
+    GENERATION_IGNORED(
+            "H34: an image from before a start is trusted", PlantsInRollbacks.NoGeneration::new),
+    FLUSHED_POSITION_IGNORED(
+            "H33: a mirror that lacks flushes is trusted",
+            PlantsInRollbacks.NoFlushedPosition::new),
+    CLONE_ADMITTED("H36: a clone replaces a living server", PlantsInRollbacks.AnyAddress::new),
+    REPLACED_PROCESS_RETURNS(
+            "H36: a replaced process registers again", PlantsInRollbacks.AnyGeneration::new),
     LEASE_NOT_RELEASED("H13: a used epoch is not given back", PlantsInLeases.NotReleased::new),
     CLIENTS_KEPT_AFTER_HANDOVER("attachments outlive their epoch", PlantsInLeases.ClientsKept::new),
     HOLDER_NOT_SOUGHT("a refused lease is only asked for again", PlantsInLeases.HolderUnknown::new),

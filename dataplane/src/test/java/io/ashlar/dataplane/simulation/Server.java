@@ -1,7 +1,12 @@
 package io.ashlar.dataplane.simulation;
 
+import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.DeviceGeneration;
+
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -45,6 +50,39 @@ final class Server {
         device.crash();
         device = newDevice();
         replacedAt = world.agenda().now();
+    }
+
+    /**
+     * Its device is put back to an image.
+     *
+     * @param looksClean whether recovery finds no reason to make the mirrors suspect
+     */
+    void restore(ModelDevice image, boolean looksClean) {
+        stop("is rolled back" + (looksClean ? " cleanly" : ""), false);
+        device.crash();
+        device = image;
+        replacedAt = world.agenda().now();
+        for (ModelMirror mirror : image.mirrors()) {
+            if (!looksClean) {
+                mirror.suspect(replacedAt);
+            }
+        }
+    }
+
+    /** Where other servers reach it. */
+    HostPort address() {
+        return new HostPort("127.0.0.1", 7200 + number);
+    }
+
+    Command.RegisterServer registration(long nonce, HostPort at, DeviceGeneration generation) {
+        return new Command.RegisterServer(
+                id,
+                new UUID(0x5, number),
+                nonce,
+                "zone-" + number,
+                at,
+                new HostPort("127.0.0.1", 10800 + number),
+                List.of(new Command.OfferedDevice(device.device(), "/disk", 1L << 40, generation)));
     }
 
     /** True time at which it last got another device; 0 if it has its first. */

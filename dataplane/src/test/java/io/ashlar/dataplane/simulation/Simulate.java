@@ -1,14 +1,18 @@
 package io.ashlar.dataplane.simulation;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /** The command line: {@code ops/simulate}. */
 final class Simulate {
@@ -31,7 +35,8 @@ final class Simulate {
                     planted(
                             options.getOrDefault("--planted", ""),
                             from,
-                            number(options, "--seeds", 2000));
+                            number(options, "--seeds", 2000),
+                            options.containsKey("--save"));
         } else if (options.containsKey("--replay")) {
             clean = replay(number(options, "--replay", 0), (int) number(options, "--lines", 0));
         } else if (options.containsKey("--minutes")) {
@@ -67,28 +72,40 @@ final class Simulate {
         return outcome.clean();
     }
 
-    /** Runs each planted bug (or the one named) until a checker finds it. */
-    private static boolean planted(String only, long from, long atMost) {
+    /**
+     * Runs each planted bug (or the one named) until a checker finds it.
+     *
+     * @param save whether to try the stored seeds first, and to store those that find the bugs
+     */
+    private static boolean planted(String only, long from, long atMost, boolean save) {
+        Map<PlantedBug, Long> seeds =
+                save ? PlantedSeeds.stored() : new EnumMap<>(PlantedBug.class);
         boolean allFound = true;
         for (PlantedBug bug : PlantedBug.values()) {
             if (only.isEmpty() || only.equals(bug.name())) {
-                allFound &= search(bug, from, atMost);
+                LongStream candidates =
+                        LongStream.concat(
+                                Optional.ofNullable(seeds.get(bug)).stream()
+                                        .mapToLong(Long::longValue),
+                                LongStream.range(from, from + atMost));
+                OptionalLong found = candidates.filter(seed -> finds(seed, bug)).findFirst();
+                found.ifPresentOrElse(
+                        seed -> seeds.put(bug, seed),
+                        () -> System.out.printf("%-30s NOT FOUND in %d seeds%n", bug, atMost));
+                allFound &= found.isPresent();
             }
+        }
+        if (save) {
+            PlantedSeeds.save(Path.of(System.getProperty("ashlar.root", ".")), seeds);
         }
         return allFound;
     }
 
-    private static boolean search(PlantedBug bug, long from, long atMost) {
-        for (long n = 1; n <= atMost; n++) {
-            Optional<Violation> found = Simulation.run(from + n - 1, bug.plant()).violation();
-            if (found.isPresent()) {
-                System.out.printf(
-                        "%-30s found      %5d seeds, by %s%n", bug, n, found.get().check());
-                return true;
-            }
-        }
-        System.out.printf("%-30s NOT FOUND  %5d seeds%n", bug, atMost);
-        return false;
+    private static boolean finds(long seed, PlantedBug bug) {
+        Optional<Violation> found = Simulation.run(seed, bug.plant()).violation();
+        found.ifPresent(violation ->
+                System.out.printf("%-30s found by seed %5d: %s%n", bug, seed, violation.check()));
+        return found.isPresent();
     }
 
     /** What has come of the seeds so far. Thread-safe. */

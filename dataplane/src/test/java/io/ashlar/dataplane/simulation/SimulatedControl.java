@@ -7,8 +7,10 @@ import io.ashlar.dataplane.lease.ControlPlane;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +40,11 @@ final class SimulatedControl implements ControlPlane {
             case Command.ReleaseLease _ -> world.plant().release(errand, answer);
             default -> errand.begin();
         }
+    }
+
+    @Override
+    public void flushed(ExtentFlush flush) {
+        life.rollbacks().flushed(flush);
     }
 
     @Override

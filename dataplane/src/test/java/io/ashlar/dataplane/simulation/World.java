@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.simulation;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
@@ -9,11 +8,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -84,17 +85,7 @@ final class World {
     private void register() {
         for (Server server : serverList) {
             metadata.catalog()
-                    .submit(
-                            new Command.RegisterServer(
-                                    server.id(),
-                                    new UUID(0x5, server.number()),
-                                    1,
-                                    "zone-" + server.number(),
-                                    new HostPort("127.0.0.1", 7200 + server.number()),
-                                    new HostPort("127.0.0.1", 10800 + server.number()),
-                                    List.of(
-                                            new Command.OfferedDevice(
-                                                    server.device().device(), "/disk", 1L << 40))));
+                    .submit(server.registration(1, server.address(), DeviceGeneration.NONE));
         }
         metadata.catalog()
                 .submit(new Command.Configure(new ClusterSettings(0, setup.repairAfter())));
@@ -270,12 +261,13 @@ final class World {
         return server(location(mirror).server()).device();
     }
 
-    /** What a mirror's device holds; empty if it is not there. */
+    /** What a mirror's device holds; empty if it is not there, or is an old image. */
     Optional<ModelMirror> stored(MirrorId mirror) {
         LocationRow at = location(mirror);
         return Optional.of(server(at.server()).device())
                 .filter(device -> device.device().equals(at.device()))
-                .flatMap(device -> device.mirror(mirror));
+                .flatMap(device -> device.mirror(mirror))
+                .filter(stored -> !stored.fromImage());
     }
 
     /** The in-sync mirrors of an extent that are there and trust themselves. */

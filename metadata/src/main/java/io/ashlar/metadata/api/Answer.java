@@ -10,6 +10,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -21,6 +22,7 @@ import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -290,6 +292,18 @@ public sealed interface Answer {
         /** Copies the map. */
         public MirrorsOn {
             snapshots = Map.copyOf(snapshots);
+        }
+    }
+
+    /**
+     * One page of the in-sync mirrors on a device.
+     *
+     * @param next where the following page begins; 0 after the last
+     */
+    record InSyncMirrors(List<InSyncMirror> mirrors, long next) implements Answer {
+        /** Copies the list. */
+        public InSyncMirrors {
+            mirrors = List.copyOf(mirrors);
         }
     }
 

@@ -10,10 +10,14 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -227,8 +231,41 @@ public sealed interface Command {
             List<OfferedDevice> devices)
             implements Command {}
 
-    /** A device as its server announces it. */
-    record OfferedDevice(DeviceId id, String path, long capacityBytes) {}
+    /**
+     * A device as its server announces it.
+     *
+     * @param generation must not be older than the registered one
+     */
+    record OfferedDevice(
+            DeviceId id, String path, long capacityBytes, DeviceGeneration generation) {
+        /** Without a generation, as earlier versions announce it. */
+        public OfferedDevice(DeviceId id, String path, long capacityBytes) {
+            this(id, path, capacityBytes, DeviceGeneration.NONE);
+        }
+    }
+
+    /** Records how far extents are flushed. A report that changes nothing is ignored. */
+    record RecordFlushes(List<ExtentFlush> flushes) implements Command {
+        /** Copies the list. */
+        public RecordFlushes {
+            flushes = List.copyOf(flushes);
+        }
+    }
+
+    /**
+     * Records that in-sync mirrors were put back to an older state, and ends the leases of their
+     * volumes. A mirror whose in-sync set has changed since it was listed is ignored.
+     *
+     * @param process the registered process of the server that has the device
+     * @param mirrors as {@code ListInSyncMirrors} listed them
+     */
+    record ReportRollback(Holder process, DeviceId device, List<InSyncMirror> mirrors)
+            implements Command {
+        /** Copies the list. */
+        public ReportRollback {
+            mirrors = List.copyOf(mirrors);
+        }
+    }
 
     /** Records that a device failed or is well again. */
     record ReportDevice(ServerId server, DeviceId device, boolean failed) implements Command {}

@@ -1,11 +1,13 @@
 package io.ashlar.metadata.api;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
+
 import java.util.Optional;
 import java.util.UUID;
 
@@ -93,6 +95,14 @@ public sealed interface Query {
             this(server, -1, -1);
         }
     }
+
+    /**
+     * One page of the in-sync mirrors on a device, in the order of their ids. Left out are mirrors
+     * of extents that were never served, and those already known to be rolled back.
+     *
+     * @param after {@code next} of the previous page; 0 for the first
+     */
+    record ListInSyncMirrors(DeviceId device, long after) implements Query {}
 
     /**
      * The volumes that nobody coordinates though a mirror that is out of sync could be brought

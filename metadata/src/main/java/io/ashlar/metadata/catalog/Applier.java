@@ -46,6 +46,8 @@ public final class Applier {
             case Event.LeaseGranted e -> LeaseChanges.granted(tables, e);
             case Event.LeaseReleased e -> LeaseChanges.released(tables, e);
             case Event.MembersChanged e -> MemberChanges.changed(tables, e);
+            case Event.FlushesRecorded e -> RollbackChanges.flushed(tables, e);
+            case Event.MirrorsRolledBack e -> RollbackChanges.rolledBack(tables, e);
             case Event.MirrorsPlanned e -> MirrorChanges.planned(tables, e);
             case Event.Overridden e -> Overrides.overridden(tables, e);
             case Event.ServerDraining e -> ServerChanges.draining(tables, e);

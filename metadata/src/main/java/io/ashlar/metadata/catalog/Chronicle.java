@@ -22,6 +22,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Tables;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -122,6 +123,7 @@ public final class Chronicle {
             case Event.ScheduleFailed e -> failed(e);
             case Event.LeaseGranted e -> granted(e);
             case Event.MembersChanged e -> members(e);
+            case Event.MirrorsRolledBack e -> rolledBack(e);
             case Event.Overridden e -> overridden(e);
             case Event.ServerRegistered e -> registered(e);
             case Event.ServerExpired e -> server(NewsKind.SERVER_GONE, e.server());
@@ -144,6 +146,7 @@ public final class Chronicle {
                     () -> List.of(row(NewsKind.SETTINGS_CHANGED, "", "", "", 0, ""));
             case Event.ClusterFormed _ -> NOTHING;
             case Event.LeaseReleased _ -> NOTHING;
+            case Event.FlushesRecorded _ -> NOTHING;
             case Event.MirrorsPlanned _ -> NOTHING;
             case Event.SnapshotsPlanned _ -> NOTHING;
             case Event.SnapshotTaken _ -> NOTHING;
@@ -259,6 +262,24 @@ public final class Chronicle {
                                 "",
                                 0,
                                 e.made().operator() + ": " + e.made().reason()));
+    }
+
+    private Supplier<List<NewsRow>> rolledBack(Event.MirrorsRolledBack e) {
+        List<NewsRow> news =
+                tables
+                        .devices()
+                        .get(e.device())
+                        .map(device ->
+                                row(
+                                        NewsKind.DEVICE_ROLLED_BACK,
+                                        "",
+                                        device.server().name(),
+                                        device.path(),
+                                        e.mirrors().size(),
+                                        ""))
+                        .stream()
+                        .toList();
+        return () -> news;
     }
 
     private String server(MirrorId mirror) {

@@ -6,6 +6,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -29,11 +30,25 @@ final class Health {
         int reachable = Integer.MAX_VALUE;
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
-            inSync = Math.min(inSync, extent.inSync().size());
+            inSync = Math.min(inSync, extent.current().size());
             reachable =
-                    Math.min(reachable, (int) extent.inSync().stream().filter(reach::has).count());
+                    Math.min(reachable, (int) extent.current().stream().filter(reach::has).count());
         }
         return new VolumeHealth(inSync, reachable);
+    }
+
+    /** The servers whose mirrors of a volume were rolled back, in order of their names. */
+    Set<ServerId> rolledBack(VolumeRow volume) {
+        Set<ServerId> servers = new TreeSet<>();
+        for (ExtentId id : volume.extents()) {
+            tables.extents()
+                    .get(id)
+                    .orElseThrow()
+                    .rolledBack()
+                    .forEach(mirror ->
+                            servers.add(tables.locations().get(mirror).orElseThrow().server()));
+        }
+        return servers;
     }
 
     /** The servers whose absence a volume feels, in order of their names. */

@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -169,6 +170,7 @@ public final class Indexes {
                         || row.inSync().size() != row.mirrors().size()
                         || !row.retiring().isEmpty()
                         || row.overridden()
+                        || !row.rolledBack().isEmpty()
                         || (row.index() == 0 && concernsCoordinator(volume)));
     }
 

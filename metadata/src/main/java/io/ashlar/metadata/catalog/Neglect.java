@@ -7,6 +7,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -81,6 +82,7 @@ final class Neglect {
             boolean work =
                     asked
                             || extent.overridden()
+                            || !extent.rolledBack().isEmpty()
                             || retirable(extent, volume)
                             || extent.mirrors().stream()
                                     .filter(mirror -> !extent.inSync().contains(mirror))
@@ -90,7 +92,7 @@ final class Neglect {
                 continue;
             }
             Optional<ServerId> member =
-                    extent.inSync().stream()
+                    extent.current().stream()
                             .map(mirror -> at(tables, mirror))
                             .filter(reach::has)
                             .filter(at -> KeyHolders.serves(observed.reports(), volume, at))

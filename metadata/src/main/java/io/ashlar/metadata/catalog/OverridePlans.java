@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -83,7 +84,8 @@ final class OverridePlans {
 
     /**
      * Who is to be in sync: a mirror that is not, alone; or those of the set that are within reach,
-     * if the chosen one is of them (their power was lost, and they wait for one that is gone).
+     * if the chosen one is of them (their power was lost, and they wait for one that is gone). A
+     * mirror that was rolled back counts as not in sync.
      */
     private static List<MirrorId> kept(TablesView tables, ExtentRow row, MirrorId chosen) {
         if (!row.mirrors().contains(chosen)) {
@@ -92,7 +94,7 @@ final class OverridePlans {
                     "mirror %s is none of extent %s, whose mirrors are %s"
                             .formatted(chosen, row.id(), row.mirrors()));
         }
-        if (row.inSync().equals(List.of(chosen))) {
+        if (row.inSync().equals(List.of(chosen)) && row.rolledBack().isEmpty()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "mirror %s is the only one in sync already: its server has to come back"
@@ -105,8 +107,8 @@ final class OverridePlans {
                             .formatted(chosen, server(tables, chosen)));
         }
         List<MirrorId> well =
-                row.inSync().stream().filter(m -> Overrides.withinReach(tables, m)).toList();
-        boolean member = row.inSync().contains(chosen);
+                row.current().stream().filter(m -> Overrides.withinReach(tables, m)).toList();
+        boolean member = row.current().contains(chosen);
         if (well.size() == row.inSync().size() || (!member && !well.isEmpty())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,

@@ -16,6 +16,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.Optional;
 
 /** Applies operators' overrides (PROTOCOL.md, "Overrides"; P6). */
@@ -35,7 +36,9 @@ final class Overrides {
         // One that came back in time may still hold every acknowledged write.
         if (volume.isEmpty()
                 || extent.isEmpty()
-                || made.abandoned().stream().anyMatch(mirror -> withinReach(tables, mirror))) {
+                || made.abandoned().stream()
+                        .filter(extent.get().current()::contains)
+                        .anyMatch(mirror -> withinReach(tables, mirror))) {
             return new Stale(
                     "the lease, the set or a server of extent " + e.extent() + " moved on");
         }

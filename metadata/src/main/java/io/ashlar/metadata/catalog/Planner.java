@@ -82,6 +82,8 @@ public final class Planner {
             case Command.DeleteVolume c -> VolumePlans.delete(tables, c);
             case Command.RegisterServer c -> ServerPlans.register(tables, group, c);
             case Command.ReportDevice c -> ServerPlans.report(tables, c);
+            case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
+            case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
             case Command.ExpireServer c -> ServerPlans.expire(tables, c);
             case Command.ReturnServer c -> ServerPlans.giveBack(tables, c);
             case Command.AcquireLease c -> LeasePlans.acquire(tables, group.observed(), c);

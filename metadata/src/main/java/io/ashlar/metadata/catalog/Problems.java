@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -82,6 +83,14 @@ final class Problems {
     private Problem degraded(VolumeRow volume) {
         int reachable = health.of(volume).reachable();
         Set<ServerId> missing = health.missing(volume);
+        Set<ServerId> rolledBack = health.rolledBack(volume);
+        String causes =
+                (rolledBack.isEmpty()
+                                ? ""
+                                : "; rolled back to an older state: " + Placement.names(rolledBack))
+                        + (missing.isEmpty()
+                                ? ""
+                                : "; not within reach: " + Placement.names(missing));
         return new Problem(
                 Problem.DEGRADED,
                 volume.name(),
@@ -90,9 +99,9 @@ final class Problems {
                                 volume.name(),
                                 reachable,
                                 volume.policy().mirrors(),
-                                missing.isEmpty()
+                                causes.isEmpty()
                                         ? "; the others are being brought up to date"
-                                        : "; not within reach: " + Placement.names(missing)));
+                                        : causes));
     }
 
     /** Of servers that do not reach each other, or that cannot be drained. */

@@ -21,6 +21,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class Reader {
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ListMirrors q -> mirrorsOn(tables, q);
+            case Query.ListInSyncMirrors q -> RollbackPlans.list(tables, q);
             case Query.ListNeglected(ServerId server) ->
                     new Answer.Volumes(Neglect.of(tables, group.observed(), server));
             case Query.WantHandover wanted -> Handovers.plan(tables, group.observed(), wanted);

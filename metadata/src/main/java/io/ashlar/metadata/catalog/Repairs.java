@@ -14,6 +14,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -178,7 +179,7 @@ public final class Repairs {
         List<MirrorId> kept = new ArrayList<>(row.mirrors());
         // While members do not answer, an operator may need any other, however old it is (P6).
         List<MirrorId> answering =
-                row.inSync().stream().filter(m -> Overrides.withinReach(tables, m)).toList();
+                row.current().stream().filter(m -> Overrides.withinReach(tables, m)).toList();
         if (answering.stream().filter(staying::contains).count() >= wanted) {
             kept.removeIf(m -> retiring.contains(m) && !row.inSync().contains(m));
         } else if (!answering.isEmpty()

@@ -10,11 +10,13 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +53,7 @@ final class ServerPlans {
         }
         AddressRule.check(tables, group, c);
         checkOffer(tables, c);
+        DuplicateRule.check(tables, c);
         ServerRow row =
                 new ServerRow(
                         c.server(),
@@ -103,9 +106,21 @@ final class ServerPlans {
         List<DeviceRow> rows = new ArrayList<>();
         for (Command.OfferedDevice d : c.devices()) {
             offered.add(d.id());
+            DeviceGeneration generation =
+                    d.generation().equals(DeviceGeneration.NONE)
+                            ? tables.devices()
+                                    .get(d.id())
+                                    .map(DeviceRow::generation)
+                                    .orElse(DeviceGeneration.NONE)
+                            : d.generation();
             rows.add(
                     new DeviceRow(
-                            d.id(), c.server(), d.path(), d.capacityBytes(), DeviceState.ONLINE));
+                            d.id(),
+                            c.server(),
+                            d.path(),
+                            d.capacityBytes(),
+                            DeviceState.ONLINE,
+                            generation));
         }
         for (DeviceRow known : tables.devices().rows()) {
             if (known.server().equals(c.server()) && !offered.contains(known.id())) {
@@ -119,16 +134,19 @@ final class ServerPlans {
         return rows.stream().allMatch(r -> tables.devices().get(r.id()).equals(Optional.of(r)));
     }
 
+    /** The row of a device, which must be the server's. */
+    static DeviceRow device(TablesView tables, ServerId server, DeviceId device) {
+        return tables.devices()
+                .get(device)
+                .filter(d -> d.server().equals(server))
+                .orElseThrow(() ->
+                        new Refusal(
+                                ErrorCode.NOT_FOUND,
+                                "server '%s' has no device %s".formatted(server, device)));
+    }
+
     static Plan report(TablesView tables, Command.ReportDevice c) {
-        DeviceRow row =
-                tables.devices()
-                        .get(c.device())
-                        .filter(d -> d.server().equals(c.server()))
-                        .orElseThrow(() ->
-                                new Refusal(
-                                        ErrorCode.NOT_FOUND,
-                                        "server '%s' has no device %s"
-                                                .formatted(c.server(), c.device())));
+        DeviceRow row = device(tables, c.server(), c.device());
         DeviceState state = c.failed() ? DeviceState.FAILED : DeviceState.ONLINE;
         return row.state() == state
                 ? new Answered(new Answer.Done())

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -68,7 +69,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
 
         void look(TablesView tables, VolumeRow volume, ExtentRow row, Set<DeviceId> missing) {
             int there = 0;
-            for (MirrorId mirror : row.inSync()) {
+            for (MirrorId mirror : row.current()) {
                 DeviceId device = tables.locations().get(mirror).orElseThrow().device();
                 there += missing.contains(device) ? 0 : 1;
             }

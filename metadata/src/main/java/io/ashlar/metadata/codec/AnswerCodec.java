@@ -13,6 +13,7 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.proto.Requests;
+
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -59,6 +60,10 @@ final class AnswerCodec {
                     p.getTablePartBuilder()
                             .addAllRows(a.rows().stream().map(TableRowCodec::encode).toList())
                             .setLast(a.last());
+            case Answer.InSyncMirrors a ->
+                    p.getInSyncMirrorsBuilder()
+                            .addAllMirrors(RollbackCodec.encodeMirrors(a.mirrors()))
+                            .setNext(a.next());
             case Answer.Abilities a -> p.getAbilitiesBuilder().setEvents(a.events());
         }
         return p.build();
@@ -110,6 +115,10 @@ final class AnswerCodec {
                                     .map(TableRowCodec::decode)
                                     .toList(),
                             p.getTablePart().getLast());
+            case IN_SYNC_MIRRORS ->
+                    new Answer.InSyncMirrors(
+                            RollbackCodec.decodeMirrors(p.getInSyncMirrors().getMirrorsList()),
+                            p.getInSyncMirrors().getNext());
             case ABILITIES -> new Answer.Abilities(p.getAbilities().getEvents());
             case KIND_NOT_SET -> throw Parsing.unknownKind("answer");
         };

@@ -6,7 +6,9 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.proto.Requests;
+
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -95,6 +97,14 @@ public final class CommandCodec {
                             .setServer(c.server().name())
                             .setDevice(IdCodec.device(c.device()))
                             .setFailed(c.failed());
+            case Command.RecordFlushes c ->
+                    p.getRecordFlushesBuilder()
+                            .addAllFlushes(RollbackCodec.encodeFlushes(c.flushes()));
+            case Command.ReportRollback c ->
+                    p.getReportRollbackBuilder()
+                            .setProcess(IdCodec.holder(c.process()))
+                            .setDevice(IdCodec.device(c.device()))
+                            .addAllMirrors(RollbackCodec.encodeMirrors(c.mirrors()));
             case Command.AcquireLease c ->
                     p.getAcquireLeaseBuilder()
                             .setVolume(c.volume().value())
@@ -189,6 +199,14 @@ public final class CommandCodec {
                             new ServerId(p.getReportDevice().getServer()),
                             IdCodec.device(p.getReportDevice().getDevice()),
                             p.getReportDevice().getFailed());
+            case RECORD_FLUSHES ->
+                    new Command.RecordFlushes(
+                            RollbackCodec.decodeFlushes(p.getRecordFlushes().getFlushesList()));
+            case REPORT_ROLLBACK ->
+                    new Command.ReportRollback(
+                            IdCodec.holder(p.getReportRollback().getProcess()),
+                            IdCodec.device(p.getReportRollback().getDevice()),
+                            RollbackCodec.decodeMirrors(p.getReportRollback().getMirrorsList()));
             case ACQUIRE_LEASE ->
                     new Command.AcquireLease(
                             new VolumeId(p.getAcquireLease().getVolume()),
@@ -250,10 +268,14 @@ public final class CommandCodec {
                         .setPeerAddress(IdCodec.address(c.peerAddress()))
                         .setNbdAddress(IdCodec.address(c.nbdAddress()));
         for (Command.OfferedDevice d : c.devices()) {
-            p.addDevicesBuilder()
-                    .setId(IdCodec.device(d.id()))
-                    .setPath(d.path())
-                    .setCapacityBytes(d.capacityBytes());
+            Requests.OfferedDevice.Builder device =
+                    p.addDevicesBuilder()
+                            .setId(IdCodec.device(d.id()))
+                            .setPath(d.path())
+                            .setCapacityBytes(d.capacityBytes());
+            if (!d.generation().equals(DeviceGeneration.NONE)) {
+                device.setGeneration(RollbackCodec.encode(d.generation()));
+            }
         }
         return p.build();
     }
@@ -271,7 +293,8 @@ public final class CommandCodec {
                                 new Command.OfferedDevice(
                                         IdCodec.device(d.getId()),
                                         d.getPath(),
-                                        d.getCapacityBytes()))
+                                        d.getCapacityBytes(),
+                                        RollbackCodec.decode(d.getGeneration())))
                         .toList());
     }
 

@@ -9,6 +9,7 @@ import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.proto.Events;
+
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
@@ -123,6 +124,13 @@ public final class EventCodec {
             case Event.MembersChanged e ->
                     p.getMembersChangedBuilder()
                             .addAllChanges(e.changes().stream().map(MemberCodec::encode).toList());
+            case Event.FlushesRecorded e ->
+                    p.getMembersChangedBuilder()
+                            .addAllFlushes(RollbackCodec.encodeFlushes(e.flushes()));
+            case Event.MirrorsRolledBack e ->
+                    p.getMirrorsRolledBackBuilder()
+                            .setDevice(IdCodec.device(e.device()))
+                            .addAllMirrors(RollbackCodec.encodeMirrors(e.mirrors()));
             case Event.MirrorsPlanned e -> p.setMirrorsPlanned(planned(e));
             case Event.Overridden e ->
                     p.getOverriddenBuilder()
@@ -214,11 +222,11 @@ public final class EventCodec {
                             new VolumeId(p.getLeaseReleased().getVolume()),
                             IdCodec.holder(p.getLeaseReleased().getHolder()),
                             p.getLeaseReleased().getEpoch());
-            case MEMBERS_CHANGED ->
-                    new Event.MembersChanged(
-                            p.getMembersChanged().getChangesList().stream()
-                                    .map(MemberCodec::decode)
-                                    .toList());
+            case MEMBERS_CHANGED -> membersChanged(p.getMembersChanged());
+            case MIRRORS_ROLLED_BACK ->
+                    new Event.MirrorsRolledBack(
+                            IdCodec.device(p.getMirrorsRolledBack().getDevice()),
+                            RollbackCodec.decodeMirrors(p.getMirrorsRolledBack().getMirrorsList()));
             case MIRRORS_PLANNED -> planned(p.getMirrorsPlanned());
             case OVERRIDDEN ->
                     new Event.Overridden(
@@ -346,5 +354,12 @@ public final class EventCodec {
             case LEASE_BASIS_FORCED -> LeaseBasis.FORCED;
             case LEASE_BASIS_UNSPECIFIED, UNRECOGNIZED -> throw Parsing.unknownKind("lease basis");
         };
+    }
+
+    private static Event membersChanged(Events.MembersChanged p) {
+        return p.getFlushesCount() > 0
+                ? new Event.FlushesRecorded(RollbackCodec.decodeFlushes(p.getFlushesList()))
+                : new Event.MembersChanged(
+                        p.getChangesList().stream().map(MemberCodec::decode).toList());
     }
 }

@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.proto.Requests;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -72,6 +73,10 @@ public final class QueryCodec {
             case Query.WantReconnect q ->
                     p.getWantReconnectBuilder().setVolume(q.volume()).setNumber(q.number());
             case Query.ListReplanned q -> p.setListReplanned(q.server().name());
+            case Query.ListInSyncMirrors q ->
+                    p.getListInSyncMirrorsBuilder()
+                            .setDevice(IdCodec.device(q.device()))
+                            .setAfter(q.after());
             case Query.ReadNews q -> p.getReadNewsBuilder().setFrom(q.from()).setMost(q.most());
             case Query.CopyTables q ->
                     p.getCopyTablesBuilder().setCopy(IdCodec.uuid(q.copy())).setPart(q.part());
@@ -108,6 +113,11 @@ public final class QueryCodec {
                     new Ask.Of(new Query.ListNeglected(new ServerId(p.getListNeglected())));
             case LIST_REPLANNED ->
                     new Ask.Of(new Query.ListReplanned(new ServerId(p.getListReplanned())));
+            case LIST_IN_SYNC_MIRRORS ->
+                    new Ask.Of(
+                            new Query.ListInSyncMirrors(
+                                    IdCodec.device(p.getListInSyncMirrors().getDevice()),
+                                    p.getListInSyncMirrors().getAfter()));
             case READ_NEWS ->
                     new Ask.Of(
                             new Query.ReadNews(

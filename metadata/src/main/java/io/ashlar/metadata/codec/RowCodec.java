@@ -10,11 +10,13 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
@@ -28,6 +30,7 @@ import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Rows;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -124,7 +127,11 @@ public final class RowCodec {
                         .setLossyActivations(row.lossyActivations())
                         .setLossesTold(row.lossesTold())
                         .addAllRetiring(IdCodec.mirrors(row.retiring()))
-                        .setPlanVersion(row.planVersion());
+                        .setPlanVersion(row.planVersion())
+                        .addAllRolledBack(IdCodec.mirrors(row.rolledBack()));
+        if (!row.flushed().equals(FlushedPosition.NONE)) {
+            p.setFlushed(RollbackCodec.encode(row.flushed()));
+        }
         row.history()
                 .forEach(h ->
                         p.addHistory(
@@ -151,7 +158,9 @@ public final class RowCodec {
                 p.getLossesTold(),
                 IdCodec.mirrorIds(p.getRetiringList()),
                 p.getPlanVersion(),
-                p.getOverridesList().stream().map(RowCodec::decode).toList());
+                p.getOverridesList().stream().map(RowCodec::decode).toList(),
+                RollbackCodec.decode(p.getFlushed()),
+                IdCodec.mirrorIds(p.getRolledBackList()));
     }
 
     static Rows.OverrideRecord encode(OverrideRecord made) {
@@ -345,13 +354,17 @@ public final class RowCodec {
 
     /** To protobuf. */
     public static Rows.DeviceRow encode(DeviceRow row) {
-        return Rows.DeviceRow.newBuilder()
-                .setId(IdCodec.device(row.id()))
-                .setServer(row.server().name())
-                .setPath(row.path())
-                .setCapacityBytes(row.capacityBytes())
-                .setState(encode(row.state()))
-                .build();
+        Rows.DeviceRow.Builder p =
+                Rows.DeviceRow.newBuilder()
+                        .setId(IdCodec.device(row.id()))
+                        .setServer(row.server().name())
+                        .setPath(row.path())
+                        .setCapacityBytes(row.capacityBytes())
+                        .setState(encode(row.state()));
+        if (!row.generation().equals(DeviceGeneration.NONE)) {
+            p.setGeneration(RollbackCodec.encode(row.generation()));
+        }
+        return p.build();
     }
 
     /** From protobuf. */
@@ -361,7 +374,8 @@ public final class RowCodec {
                 new ServerId(p.getServer()),
                 p.getPath(),
                 p.getCapacityBytes(),
-                decode(p.getState()));
+                decode(p.getState()),
+                RollbackCodec.decode(p.getGeneration()));
     }
 
     static Rows.DeviceState encode(DeviceState state) {

@@ -12,8 +12,10 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.OverrideRecord;
@@ -343,6 +345,35 @@ public sealed interface Event {
         /** Copies the list. */
         public MembersChanged {
             changes = List.copyOf(changes);
+        }
+    }
+
+    /**
+     * Extents are flushed further. In the log this is a {@link MembersChanged} without changes, so
+     * a peer of an earlier version applies nothing. That is safe: no precondition reads a flushed
+     * position, and a lower one only detects fewer rollbacks.
+     */
+    record FlushesRecorded(List<ExtentFlush> flushes) implements Event {
+        /** Copies the list. */
+        public FlushesRecorded {
+            flushes = List.copyOf(flushes);
+        }
+    }
+
+    /**
+     * In-sync mirrors on a device were put back to an older state. Each counts only if its set has
+     * the version that it names. The lease of its volume is then free and one epoch on, so that no
+     * takeover that began earlier can activate it.
+     */
+    record MirrorsRolledBack(DeviceId device, List<InSyncMirror> mirrors) implements Event {
+        /** Copies the list. */
+        public MirrorsRolledBack {
+            mirrors = List.copyOf(mirrors);
+        }
+
+        @Override
+        public int level() {
+            return 7;
         }
     }
 

@@ -3,8 +3,10 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A row of the table mirrors ("Vol. 0 -> Vol. 1, Vol. 2").
@@ -23,6 +25,9 @@ import java.util.List;
  * @param retiring mirrors that are to be dropped once enough others are in sync
  * @param planVersion counts the changes of {@code mirrors} and {@code retiring}
  * @param overrides what operators decided, the newest {@link #MOST_OVERRIDES}, oldest first
+ * @param flushed how far all in-sync mirrors are known to be flushed; it lags by seconds
+ * @param rolledBack in-sync mirrors that were put back to an older state: they never serve, and the
+ *     next takeover removes them from the set
  */
 public record ExtentRow(
         ExtentId id,
@@ -36,7 +41,9 @@ public record ExtentRow(
         long lossesTold,
         List<MirrorId> retiring,
         long planVersion,
-        List<OverrideRecord> overrides) {
+        List<OverrideRecord> overrides,
+        FlushedPosition flushed,
+        List<MirrorId> rolledBack) {
 
     /** Older ones are forgotten: a row has a bound. */
     public static final int MOST_OVERRIDES = 16;
@@ -51,6 +58,7 @@ public record ExtentRow(
         history = List.copyOf(history);
         retiring = List.copyOf(retiring);
         overrides = List.copyOf(overrides);
+        rolledBack = rolledBack.stream().filter(inSync::contains).toList();
         if (inSync.isEmpty() || !mirrors.containsAll(inSync) || !mirrors.containsAll(retiring)) {
             throw new IllegalArgumentException(
                     "extent "
@@ -62,6 +70,37 @@ public record ExtentRow(
                             + " of mirrors "
                             + mirrors);
         }
+    }
+
+    /** Without a recorded flush, and with no mirror rolled back. */
+    public ExtentRow(
+            ExtentId id,
+            VolumeId volume,
+            int index,
+            List<MirrorId> mirrors,
+            List<MirrorId> inSync,
+            long setVersion,
+            List<EpochStart> history,
+            long lossyActivations,
+            long lossesTold,
+            List<MirrorId> retiring,
+            long planVersion,
+            List<OverrideRecord> overrides) {
+        this(
+                id,
+                volume,
+                index,
+                mirrors,
+                inSync,
+                setVersion,
+                history,
+                lossyActivations,
+                lossesTold,
+                retiring,
+                planVersion,
+                overrides,
+                FlushedPosition.NONE,
+                List.of());
     }
 
     /** A new extent: every mirror is in sync, for all are zeros and no epoch has begun. */
@@ -98,7 +137,9 @@ public record ExtentRow(
                 lossesTold,
                 retiring,
                 planVersion,
-                overrides);
+                overrides,
+                flushed,
+                rolledBack);
     }
 
     /** The same extent with other mirrors; its plan version is given. */
@@ -115,7 +156,9 @@ public record ExtentRow(
                 lossesTold,
                 leaving,
                 version,
-                overrides);
+                overrides,
+                flushed,
+                rolledBack);
     }
 
     /** How many in-sync mirrors are to stay. */
@@ -137,7 +180,9 @@ public record ExtentRow(
                 lossesTold,
                 retiring,
                 planVersion,
-                overrides);
+                overrides,
+                flushed,
+                rolledBack);
     }
 
     /** The same extent, whose clients have been told of so many losses. */
@@ -154,10 +199,51 @@ public record ExtentRow(
                 told,
                 retiring,
                 planVersion,
-                overrides);
+                overrides,
+                flushed,
+                rolledBack);
     }
 
-    /** The same extent as an operator will have it go on; the set's version is the next. */
+    /** The in-sync mirrors that were not rolled back. */
+    public List<MirrorId> current() {
+        return rolledBack.isEmpty()
+                ? inSync
+                : inSync.stream().filter(m -> !rolledBack.contains(m)).toList();
+    }
+
+    /** The same extent, flushed at least so far. */
+    public ExtentRow withFlushed(FlushedPosition position) {
+        return with(flushed.max(position), rolledBack);
+    }
+
+    /** The same extent with one more in-sync mirror that was rolled back. */
+    public ExtentRow withRolledBack(MirrorId mirror) {
+        return with(
+                flushed, Stream.concat(rolledBack.stream(), Stream.of(mirror)).distinct().toList());
+    }
+
+    private ExtentRow with(FlushedPosition position, List<MirrorId> older) {
+        return new ExtentRow(
+                id,
+                volume,
+                index,
+                mirrors,
+                inSync,
+                setVersion,
+                history,
+                lossyActivations,
+                lossesTold,
+                retiring,
+                planVersion,
+                overrides,
+                position,
+                older);
+    }
+
+    /**
+     * The same extent as an operator will have it go on; the set's version is the next. The
+     * operator gives up flushed data, so no position is required of the kept mirrors.
+     */
     public ExtentRow withOverride(OverrideRecord made) {
         List<OverrideRecord> all = new ArrayList<>(overrides);
         all.add(made);

@@ -51,5 +51,9 @@ public enum NewsKind {
     /** Of the cluster. */
     SETTINGS_CHANGED,
     /** Of a later version. */
-    UNKNOWN
+    UNKNOWN,
+    /**
+     * server, other: the device's path, count: how many of its in-sync mirrors were rolled back.
+     */
+    DEVICE_ROLLED_BACK
 }

@@ -23,12 +23,16 @@ import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsKind;
@@ -167,6 +171,11 @@ final class Samples {
 
     private Samples() {}
 
+    private static final FlushedPosition FLUSHED = new FlushedPosition(8, 1L << 34);
+    private static final ExtentFlush FLUSH = new ExtentFlush(EXTENT, 9, FLUSHED);
+    private static final InSyncMirror MEMBER = new InSyncMirror(MIRROR, VOLUME, 4, FLUSHED);
+    private static final DeviceGeneration GENERATION = new DeviceGeneration(12, -3);
+
     static List<Event> events() {
         return List.of(
                 new Event.ClusterFormed(CLUSTER),
@@ -242,7 +251,20 @@ final class Samples {
                 new Event.SnapshotExpired(VOLUME, SNAPSHOT, "/disk"),
                 new Event.VolumeConfigured(VOLUME, POLICY, LIMITED),
                 new Event.VolumeConfigured(VOLUME, POLICY, ENCRYPTED),
-                new Event.SnapshotTaken(VOLUME, SNAPSHOT, 9, List.of(CUT), 1L << 30));
+                new Event.SnapshotTaken(VOLUME, SNAPSHOT, 9, List.of(CUT), 1L << 30),
+                new Event.FlushesRecorded(List.of(FLUSH)),
+                new Event.MirrorsRolledBack(DEVICE, List.of(MEMBER)),
+                new Event.ServerRegistered(
+                        OptionalLong.empty(),
+                        SERVER_ROW,
+                        List.of(
+                                new DeviceRow(
+                                        DEVICE,
+                                        SERVER,
+                                        "/disk",
+                                        1,
+                                        DeviceState.ONLINE,
+                                        GENERATION))));
     }
 
     static List<Command> commands() {
@@ -296,7 +318,17 @@ final class Samples {
                 new Command.FireSchedule(303, AT, AT + 1),
                 new Command.ExpireSnapshot(VOLUME, SNAPSHOT, "/disk"),
                 new Command.ConfigureVolume(VOLUME, POLICY, LIMITED),
-                new Command.CreateVolume(UUID_1, "db", -1, 1L << 30, ENCRYPTED));
+                new Command.CreateVolume(UUID_1, "db", -1, 1L << 30, ENCRYPTED),
+                new Command.RecordFlushes(List.of(FLUSH)),
+                new Command.ReportRollback(HOLDER, DEVICE, List.of(MEMBER)),
+                new Command.RegisterServer(
+                        SERVER,
+                        UUID_1,
+                        -7,
+                        "a",
+                        PEER,
+                        NBD,
+                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1, GENERATION))));
     }
 
     private static final ServerReport REPORT =
@@ -381,7 +413,8 @@ final class Samples {
                 new Ask.Of(new Query.ListSnapshots("monday", Optional.of(SNAPSHOT_ROW.key()), 100)),
                 new Ask.Of(
                         new Query.Heartbeat(
-                                SERVER, -9, ServerReport.NONE.withMasterKeys(Set.of(MASTER)))));
+                                SERVER, -9, ServerReport.NONE.withMasterKeys(Set.of(MASTER)))),
+                new Ask.Of(new Query.ListInSyncMirrors(DEVICE, 301)));
     }
 
     static List<Reply> replies() {
@@ -547,6 +580,20 @@ final class Samples {
                                 Map.of(VOLUME, Set.of(SNAPSHOT)),
                                 new KnownIds(305, List.of(SPARED, SPARED)),
                                 6,
-                                0)));
+                                0)),
+                new Reply.Answered(new Answer.InSyncMirrors(List.of(MEMBER), 302)),
+                new Reply.Answered(
+                        new Answer.MembersChanged(
+                                List.of(
+                                        new Answer.MemberResult(
+                                                true,
+                                                9,
+                                                List.of(
+                                                        EXTENT_ROW
+                                                                .withFlushed(FLUSHED)
+                                                                .withRolledBack(
+                                                                        EXTENT_ROW
+                                                                                .inSync()
+                                                                                .getFirst())))))));
     }
 }

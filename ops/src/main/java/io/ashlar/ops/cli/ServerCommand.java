@@ -26,14 +26,16 @@ import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.daemon.ServerProcess;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ServersReport;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code ashlar server}: the daemon, and the list of all servers. */
 @Command(
@@ -183,6 +185,7 @@ final class ServerCommand implements Runnable {
         HangupSignal.reads(config.security().reloadables());
         Scraped scraped = new Scraped(metrics);
         ServerProcess process = ServerProcess.start(config, session.group());
+        var _ = process.replaced().thenRun(() -> System.exit(1));
         scraped.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,

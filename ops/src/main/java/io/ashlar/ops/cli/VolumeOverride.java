@@ -17,6 +17,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.OverrideReport;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,13 +83,13 @@ final class VolumeOverride {
                         .devices()
                         .stream()
                         .collect(Collectors.toMap(DeviceRow::id, Function.identity()));
-        boolean member = extent.inSync().contains(chosen);
+        boolean member = extent.current().contains(chosen);
         List<OverrideReport.Mirror> mirrors = new ArrayList<>();
         for (MirrorId mirror : extent.mirrors()) {
             LocationRow at = Optional.ofNullable(view.locations().get(mirror)).orElseThrow();
             ServerRow server = Optional.ofNullable(view.servers().get(at.server())).orElseThrow();
             DeviceRow device = Optional.ofNullable(devices.get(at.device())).orElseThrow();
-            boolean inSync = extent.inSync().contains(mirror);
+            boolean inSync = extent.current().contains(mirror);
             boolean well =
                     server.state() == ServerState.ALIVE && device.state() == DeviceState.ONLINE;
             mirrors.add(

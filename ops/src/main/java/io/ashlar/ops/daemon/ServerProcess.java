@@ -9,9 +9,12 @@ import io.ashlar.dataplane.server.StorageServer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.metadata.raft.SharedRegistries;
-import java.util.List;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /** A storage server with what it borrows: its metadata client and the export of its metrics. */
 public final class ServerProcess implements AutoCloseable {
@@ -68,6 +71,13 @@ public final class ServerProcess implements AutoCloseable {
     /** Exports the metrics through JMX; one server of a process can. */
     public void exportMetrics() {
         metrics.export();
+    }
+
+    /**
+     * Completes, with the reason, when the server has stopped because another process replaced it.
+     */
+    public CompletionStage<StorageException> replaced() {
+        return server.replaced();
     }
 
     /** Where clients connect. */

@@ -22,6 +22,9 @@ sealed interface Cause {
     /** It is within reach, and lacks changes that have to be copied to it. */
     record Behind(ServerId server) implements Cause {}
 
+    /** Its server or device was put back to an older state. */
+    record RolledBack(ServerId server) implements Cause {}
+
     /** It is to leave its server; another takes its place first. */
     record Leaving(ServerId server) implements Cause {}
 

@@ -3,6 +3,7 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -98,6 +99,8 @@ public final class ClusterDiagnosis {
                     only(server, asked, "the device " + cluster.path(device) + " has failed");
             case Cause.Behind(ServerId server) ->
                     only(server, asked, server + " is being brought up to date");
+            case Cause.RolledBack(ServerId server) ->
+                    only(server, asked, server + " was rolled back to an older state");
             case Cause.Leaving(ServerId server) ->
                     only(server, asked, "mirrors move away from " + server);
             // Volumes that are well feel it, too: it is said of the device.

@@ -3,6 +3,7 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +25,8 @@ public record History(List<NewsRow> news) {
             case Cause.DeviceFailed(ServerId server, var device) ->
                     last(NewsKind.DEVICE_FAILED, server, cluster.path(device), "");
             case Cause.Behind(ServerId server) -> last(NewsKind.MIRROR_LEFT, server, "", volume);
+            case Cause.RolledBack(ServerId server) ->
+                    last(NewsKind.DEVICE_ROLLED_BACK, server, "", "");
             case Cause.Leaving(ServerId server) -> last(NewsKind.SERVER_DRAINING, server, "", "");
             case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_) -> Optional.empty();
         };

@@ -8,6 +8,7 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -73,7 +74,7 @@ public final class VolumeDiagnosis {
 
     private void look(ExtentRow extent) {
         int wanted = view.volume().policy().mirrors();
-        int usable = (int) extent.inSync().stream().filter(this::reachable).count();
+        int usable = (int) extent.current().stream().filter(this::reachable).count();
         fewest = Math.min(fewest, usable);
         Urgency urgency = urgency(usable, wanted);
         for (MirrorId mirror : extent.mirrors()) {
@@ -114,6 +115,9 @@ public final class VolumeDiagnosis {
 
     private Optional<Cause> cause(ExtentRow extent, MirrorId mirror) {
         LocationRow location = location(mirror);
+        if (extent.rolledBack().contains(mirror)) {
+            return Optional.of(new Cause.RolledBack(location.server()));
+        }
         if (!cluster.alive(location.server())) {
             return Optional.of(new Cause.ServerGone(location.server()));
         }
@@ -200,7 +204,7 @@ public final class VolumeDiagnosis {
         }
         Set<ServerId> last = new TreeSet<>();
         for (ExtentRow extent : view.extents()) {
-            List<MirrorId> usable = extent.inSync().stream().filter(this::reachable).toList();
+            List<MirrorId> usable = extent.current().stream().filter(this::reachable).toList();
             if (usable.size() == 1) {
                 last.add(location(usable.getFirst()).server());
             }
@@ -255,6 +259,18 @@ public final class VolumeDiagnosis {
                                     : server + " was away, or too slow, while others went on",
                             stopped ? waits() : copying(server),
                             "");
+            case Cause.RolledBack(ServerId server) ->
+                    new Finding(
+                            extents.worst,
+                            "the mirror on " + server + " was rolled back" + where,
+                            "the machine or device of "
+                                    + server
+                                    + " was restored from an older image, or replaced by a clone",
+                            stopped ? waits() : copying(server),
+                            stopped
+                                    ? "Bring back a current mirror. If there is none: "
+                                            + LAST_RESORT
+                                    : "");
             case Cause.Leaving(ServerId server) ->
                     new Finding(
                             extents.worst,

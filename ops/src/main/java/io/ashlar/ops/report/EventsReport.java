@@ -2,6 +2,7 @@ package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.model.NewsRow;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -90,6 +91,9 @@ public record EventsReport(List<Event> events) implements Report {
             case DEVICE_ADDED -> device + " was added";
             case DEVICE_FAILED -> device + " failed";
             case DEVICE_RETURNED -> device + " is well again";
+            case DEVICE_ROLLED_BACK ->
+                    "%s was rolled back to an older state: %d of its mirrors are not trusted"
+                            .formatted(device, row.count());
             case DEVICE_REMOVED -> device + " was removed";
             case SETTINGS_CHANGED -> "the cluster's settings were changed";
             case UNKNOWN -> "something that only a later version can tell";

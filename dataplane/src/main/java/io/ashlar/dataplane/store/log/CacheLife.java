@@ -1,12 +1,14 @@
 package io.ashlar.dataplane.store.log;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * How long the kernel keeps what was written and not synced: until the machine stops, or the file
@@ -15,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * @param bootId names the machine's current boot; empty if unknown
  * @param mount names the time for which the file system has been in use, however often it was
  *     mounted elsewhere meanwhile: a container's mounts are new at each start, and what was written
- *     is still there. Empty where the file system does not tell
+ *     is still there. It also names the log file. Empty where the file system does not tell
  */
 record CacheLife(String bootId, String mount) {
 
@@ -28,12 +30,35 @@ record CacheLife(String bootId, String mount) {
 
     /** The current one of what is written below a directory. */
     static CacheLife of(Path directory) throws IOException {
-        return new CacheLife(Files.readString(BOOT_ID).strip(), mount(directory));
+        String mount = mount(directory);
+        return new CacheLife(
+                Files.readString(BOOT_ID).strip(),
+                mount.isEmpty() ? "" : mount + logFile(directory));
+    }
+
+    /**
+     * The inode and birth time of the device's log. A copy of a running device has others, and
+     * lacks what was written after it was made. Where the file system records no birth time, Java
+     * gives the time of the last change, so only the inode is used.
+     */
+    static String logFile(Path directory) throws IOException {
+        Path log = directory.resolve(Device.LOG);
+        if (!Files.exists(log)) {
+            return "";
+        }
+        BasicFileAttributes file = Files.readAttributes(log, BasicFileAttributes.class);
+        boolean born = !file.creationTime().equals(file.lastModifiedTime());
+        return " " + Files.getAttribute(log, "unix:ino") + (born ? " " + file.creationTime() : "");
     }
 
     /** Whether what was written in that one, and not synced, may be gone in this one. */
     boolean mayLackWhatWasWrittenIn(CacheLife before) {
-        boolean sameMount = mount.equals(before.mount) || mount.isEmpty() || before.mount.isEmpty();
+        // Only the words that both have are compared: earlier versions name no log file.
+        boolean sameMount =
+                mount.isEmpty()
+                        || before.mount.isEmpty()
+                        || (mount + " ").startsWith(before.mount + " ")
+                        || (before.mount + " ").startsWith(mount + " ");
         return !bootId.equals(before.bootId) || !sameMount;
     }
 

@@ -4,11 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 
 class DeviceTableTest {
 
@@ -42,5 +48,23 @@ class DeviceTableTest {
         assertTrue(new DeviceTable(LIFE, false, false, 0, List.of()).mayLackWrites(remounted));
         assertFalse(new DeviceTable(LIFE, true, false, 0, List.of()).mayLackWrites(remounted));
         assertFalse(new DeviceTable(LIFE, false, false, 0, List.of()).mayLackWrites(LIFE));
+    }
+
+    @Test
+    void aCopyOfARunningDeviceMayLackWritesAndOneOfAStoppedDeviceDoesNot(@TempDir Path directory)
+            throws IOException {
+        Path log = Files.createFile(directory.resolve(Device.LOG));
+        String original = CacheLife.logFile(directory);
+        Files.move(
+                Files.copy(log, directory.resolve("copy")),
+                log,
+                StandardCopyOption.REPLACE_EXISTING);
+        CacheLife before = new CacheLife("b1", "ext4 7" + original);
+        CacheLife copied = new CacheLife("b1", "ext4 7" + CacheLife.logFile(directory));
+
+        assertTrue(new DeviceTable(before, false, false, 0, List.of()).mayLackWrites(copied));
+        assertFalse(new DeviceTable(before, true, false, 0, List.of()).mayLackWrites(copied));
+        // Earlier versions named no log file.
+        assertFalse(new DeviceTable(LIFE, false, false, 0, List.of()).mayLackWrites(copied));
     }
 }

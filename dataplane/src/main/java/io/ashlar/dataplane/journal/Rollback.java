@@ -1,0 +1,22 @@
+package io.ashlar.dataplane.journal;
+
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.metadata.model.FlushedPosition;
+
+/** Recognizes an in-sync mirror that was put back to an older state. */
+public final class Rollback {
+    private Rollback() {}
+
+    /**
+     * Whether an in-sync mirror lacks data that the tables record as flushed. It does if its
+     * journal ends too early, or if it is an image from the middle of a resync.
+     *
+     * @param last the position of the mirror's newest change
+     * @param stale the blocks that a resync has yet to copy to it
+     */
+    public static boolean lacksFlushedData(Position last, BlockSet stale, FlushedPosition flushed) {
+        return last.seq() < flushed.seq()
+                || last.epoch() < flushed.epoch()
+                || (flushed.seq() > 0 && !stale.isEmpty());
+    }
+}

@@ -1,0 +1,102 @@
+package io.ashlar.dataplane.server;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.model.ExtentFlush;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells the metadata group how far the extents coordinated here are flushed. No client waits for it
+ * (P9). Only the newest position of each extent is kept, and one request is in flight at a time.
+ * Thread-safe; {@link #send} runs on one thread.
+ */
+final class FlushReports {
+    /** Between two reports. The first flush after a longer pause is reported at once. */
+    static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private static final int MAX_BATCH = 1000;
+
+    /** A leader of an earlier version refuses reports. */
+    private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
+
+    private static final Logger LOG = LoggerFactory.getLogger(FlushReports.class);
+
+    private final MetadataClient client;
+    private final LongSupplier clock;
+
+    /** Oldest first, so that no extent starves. Guarded by this. */
+    private final SequencedMap<ExtentId, ExtentFlush> pending = new LinkedHashMap<>();
+
+    private volatile Runnable wake = () -> {};
+    private long notBefore;
+
+    /**
+     * @param clock monotonic, in nanoseconds
+     */
+    FlushReports(MetadataClient client, LongSupplier clock) {
+        this.client = client;
+        this.clock = clock;
+        this.notBefore = clock.getAsLong();
+    }
+
+    void add(ExtentFlush flush) {
+        boolean first;
+        synchronized (this) {
+            first = pending.isEmpty();
+            pending.put(flush.extent(), flush);
+        }
+        if (first) {
+            wake.run();
+        }
+    }
+
+    /** Sends one batch, if it is due. After a failure the batch stays pending. */
+    void send() {
+        if (clock.getAsLong() - notBefore < 0) {
+            return;
+        }
+        List<ExtentFlush> batch;
+        synchronized (this) {
+            batch = pending.values().stream().limit(MAX_BATCH).toList();
+        }
+        if (batch.isEmpty()) {
+            return;
+        }
+        notBefore = clock.getAsLong() + INTERVAL.toNanos();
+        if (client.submit(new Command.RecordFlushes(batch)) instanceof Answer.Rejected rejected) {
+            LOG.debug("flushed positions were not recorded: {}", rejected.message());
+            if (rejected.code() != ErrorCode.UNAVAILABLE) {
+                notBefore = clock.getAsLong() + AFTER_REFUSAL.toNanos();
+            }
+            return;
+        }
+        batch.forEach(this::recorded);
+    }
+
+    /** An extent that was flushed again meanwhile goes to the end of the queue. */
+    private synchronized void recorded(ExtentFlush sent) {
+        ExtentFlush newest = pending.remove(sent.extent());
+        if (newest != null && !newest.equals(sent)) {
+            pending.put(newest.extent(), newest);
+        }
+    }
+
+    /** How long until {@link #send} has work; {@code onFlush} is run if it has some sooner. */
+    synchronized Duration pause(Runnable onFlush) {
+        wake = onFlush;
+        return pending.isEmpty()
+                ? Chores.REST
+                : Duration.ofNanos(Math.max(0, notBefore - clock.getAsLong()));
+    }
+}

@@ -1,0 +1,106 @@
+package io.ashlar.dataplane.server;
+
+import io.ashlar.dataplane.shard.Devices;
+import io.ashlar.dataplane.shard.Placements;
+import io.ashlar.dataplane.store.DeviceStore;
+import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.model.InSyncMirror;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Compares this server's mirrors with the flushed positions in the tables, so that a rolled-back
+ * mirror of an idle volume is found and resynced before it is needed (H33). Runs on one thread:
+ * after the start, and whenever a server's session has begun or ended, as this server's does when
+ * its machine is restored with its memory.
+ */
+final class RollbackCheck {
+    static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** More time between checks for each mirror, which bounds the load on the metadata leader. */
+    private static final Duration PER_MIRROR = Duration.ofMillis(2);
+
+    private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
+
+    private final RollbackReports reports;
+    private final Placements placements;
+    private final Devices hosted;
+    private final Function<DeviceStore, Path> directories;
+    private final Notices.Topic servers;
+    private long notBefore = System.nanoTime();
+    private int devicesChecked;
+
+    RollbackCheck(
+            RollbackReports reports,
+            Placements placements,
+            Devices hosted,
+            Function<DeviceStore, Path> directories,
+            Notices notices) {
+        this.reports = reports;
+        this.placements = placements;
+        this.hosted = hosted;
+        this.directories = directories;
+        this.servers = notices.topic(Notice::servers);
+    }
+
+    /** Whether a check is due now, or after its interval. */
+    boolean due() {
+        return servers.changed() || hosted.all().size() != devicesChecked;
+    }
+
+    void run() {
+        if (System.nanoTime() - notBefore < 0) {
+            return;
+        }
+        if (hosted.all().size() != devicesChecked) {
+            check();
+        } else {
+            servers.ifChanged(() -> {
+                check();
+                return true;
+            });
+        }
+    }
+
+    private void check() {
+        List<DeviceStore> devices = List.copyOf(hosted.all());
+        long listed = 0;
+        for (DeviceStore device : devices) {
+            RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
+            listed += walk.listed();
+            if (walk.reported() > 0) {
+                LOG.error(
+                        "device {} was rolled back: {} of its mirrors lack flushed data. They are not trusted, and are resynced from the other servers",
+                        directories.apply(device),
+                        walk.reported());
+            }
+        }
+        devicesChecked = devices.size();
+        notBefore = System.nanoTime() + INTERVAL.plus(PER_MIRROR.multipliedBy(listed)).toNanos();
+    }
+
+    /** The list was read first, and a member never falls behind a position that it has reached. */
+    private List<InSyncMirror> rolledBack(List<InSyncMirror> members) {
+        List<InSyncMirror> found = new ArrayList<>();
+        members.stream()
+                .collect(Collectors.groupingBy(member -> placements.of(member.volume())))
+                .forEach((shard, some) ->
+                        found.addAll(
+                                shard.loop()
+                                        .submit(() ->
+                                                some.stream()
+                                                        .filter(shard.mirrors()::lacksFlushedData)
+                                                        .toList())
+                                        .syncUninterruptibly()
+                                        .getNow()));
+        return found;
+    }
+}

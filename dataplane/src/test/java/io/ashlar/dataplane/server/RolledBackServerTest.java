@@ -1,0 +1,256 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/** Operators restore images of machines and devices, and clone machines. */
+@Timeout(180)
+final class RolledBackServerTest {
+    private static final String VOLUME = "v";
+
+    @TempDir Path directory;
+    private TestCluster cluster;
+
+    @BeforeEach
+    void start() throws IOException {
+        cluster = new TestCluster(directory.resolve("cluster"));
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aServerFromAnOlderImageIsNamedNeverServesAndIsResynced() throws IOException {
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-2", 1);
+        Path image = imageWhileStopped("server-1");
+        await(() -> cluster.inSync(VOLUME) == 3);
+        write("server-2", 2);
+        await(() -> extent().current().size() == 3 && cluster.holder(VOLUME).isEmpty());
+        List.of("server-1", "server-2", "server-3").forEach(cluster::stop);
+
+        restore(image, "server-1");
+        cluster.start("server-1");
+
+        assertEquals(List.of(mirrorOn("server-1")), extent().rolledBack());
+        assertTrue(events().contains(NewsKind.DEVICE_ROLLED_BACK));
+        assertThrows(IOException.class, () -> read("server-1"));
+        cluster.start("server-2");
+        assertArrayEquals(block(2), read("server-1"));
+        await(() -> extent().current().contains(mirrorOn("server-1")));
+        cluster.stop("server-2");
+        assertArrayEquals(block(2), read("server-1"));
+    }
+
+    @Test
+    void anOnlyMirrorThatWasRolledBackServesAfterAnOverride() throws IOException {
+        cluster.client()
+                .submit(
+                        new Command.CreateVolume(
+                                UUID.randomUUID(), VOLUME, 8 << 20, 0, new VolumePolicy(1, 1)));
+        MirrorId mirror = extent().mirrors().getFirst();
+        String server = Objects.requireNonNull(view().locations().get(mirror)).server().name();
+        write(server, 1);
+        Path image = imageWhileStopped(server);
+        write(server, 2);
+        cluster.stop(server);
+        restore(image, server);
+        cluster.start(server);
+        assertThrows(IOException.class, () -> read(server));
+
+        Answer answer =
+                cluster.client()
+                        .submit(
+                                new Command.OverrideInSync(
+                                        extent().id(),
+                                        extent().setVersion(),
+                                        mirror,
+                                        "root",
+                                        "restored",
+                                        1));
+
+        assertInstanceOf(Answer.Done.class, answer);
+        assertArrayEquals(block(1), read(server));
+        assertEquals(1, extent().lossyActivations());
+    }
+
+    /** The image has the current generation, so only the flushed position reveals it. */
+    @Test
+    void anImageOfARunningServerIsFoundWhileItsVolumeIsIdle() throws IOException {
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-2", 1);
+        Path image = directory.resolve("image");
+        copy(cluster.device("server-1"), image);
+        write("server-2", 2);
+        await(() -> extent().flushed().seq() == 2 && cluster.holder(VOLUME).isEmpty());
+        cluster.stop("server-1");
+
+        restore(image, "server-1");
+        cluster.start("server-1");
+
+        await(() ->
+                events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+        cluster.stop("server-2");
+        cluster.stop("server-3");
+        assertArrayEquals(block(2), read("server-1"));
+    }
+
+    @Test
+    void aCloneOfARunningServerIsRefused() throws IOException {
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-1", 1);
+        Path clone = directory.resolve("clone");
+        copy(cluster.home("server-1"), clone);
+        ServerRow before = view().servers().get(new ServerId("server-1"));
+
+        StorageException refused =
+                assertThrows(StorageException.class, () -> cluster.startCopy("server-1", clone));
+
+        assertEquals(ErrorCode.HELD, refused.code());
+        assertTrue(String.valueOf(refused.getMessage()).contains("is already running at"));
+        assertEquals(before, view().servers().get(new ServerId("server-1")));
+        assertArrayEquals(block(1), read("server-1"));
+    }
+
+    @Test
+    void aServerWhoseCloneTookItsPlaceStops() throws IOException {
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-1", 1);
+        Path clone = directory.resolve("clone");
+        copy(cluster.home("server-1"), clone);
+        write("server-1", 2);
+        CompletableFuture<StorageException> replaced =
+                cluster.server("server-1").replaced().toCompletableFuture();
+        cluster.silenceMetadata();
+
+        StorageServer second = cluster.startCopy("server-1", clone);
+        cluster.endSilence();
+
+        assertEquals(ErrorCode.FENCED, replaced.join().code());
+        assertThrows(IOException.class, () -> read("server-1"));
+        try (NbdClient client = new NbdClient(second.nbdAddress(), VOLUME)) {
+            assertArrayEquals(block(2), client.read(0, 4096));
+        }
+    }
+
+    private Path imageWhileStopped(String server) throws IOException {
+        Path image = directory.resolve("image");
+        cluster.stop(server);
+        copy(cluster.device(server), image);
+        cluster.start(server);
+        return image;
+    }
+
+    /** Overwrites the files in place, so that their inodes do not reveal it. */
+    private void restore(Path image, String server) throws IOException {
+        try (Stream<Path> files = Files.list(image)) {
+            for (Path file : files.toList()) {
+                try (OutputStream out =
+                        Files.newOutputStream(cluster.device(server).resolve(file.getFileName()))) {
+                    Files.copy(file, out);
+                }
+            }
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(f -> !f.toString().endsWith(".next")).toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    private void write(String server, int value) throws IOException {
+        try (NbdClient client = cluster.connect(server, VOLUME)) {
+            client.write(0, block(value));
+            client.flush();
+        }
+    }
+
+    private byte[] read(String server) throws IOException {
+        try (NbdClient client = cluster.connect(server, VOLUME)) {
+            return client.read(0, 4096);
+        }
+    }
+
+    private static byte[] block(int value) {
+        byte[] bytes = new byte[4096];
+        Arrays.fill(bytes, (byte) value);
+        return bytes;
+    }
+
+    private VolumeView view() {
+        return assertInstanceOf(
+                        Answer.Volume.class, cluster.client().ask(new Query.ShowVolume(VOLUME)))
+                .view();
+    }
+
+    private ExtentRow extent() {
+        return view().extents().getFirst();
+    }
+
+    private MirrorId mirrorOn(String server) {
+        return view().locations().values().stream()
+                .filter(at -> at.server().name().equals(server))
+                .findFirst()
+                .orElseThrow()
+                .mirror();
+    }
+
+    private List<NewsKind> events() {
+        return assertInstanceOf(
+                        Answer.News.class, cluster.client().ask(new Query.ReadNews(0, 1000)))
+                .rows()
+                .stream()
+                .map(NewsRow::kind)
+                .toList();
+    }
+
+    /** Polls; the test's timeout interrupts it. */
+    private static void await(BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            assertFalse(Thread.currentThread().isInterrupted(), "timed out");
+            LockSupport.parkNanos(20_000_000);
+        }
+    }
+}

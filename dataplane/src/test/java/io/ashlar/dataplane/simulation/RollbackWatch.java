@@ -1,0 +1,112 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceGeneration;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.InSyncMirror;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** What one process does to find out that it was rolled back, and to have flushes recorded. */
+final class RollbackWatch {
+    private final Life life;
+    private final World world;
+    private final ModelDevice device;
+    private final Map<ExtentId, ExtentFlush> flushes = new LinkedHashMap<>();
+
+    RollbackWatch(Life life) {
+        this.life = life;
+        this.world = life.server().world();
+        this.device = life.server().device();
+    }
+
+    /** Advances the device's generation; true if the device was rolled back. */
+    boolean advance() {
+        DeviceGeneration registered = world.metadata().generation(device.device());
+        device.generation(
+                world.plant()
+                        .stores(device.generation().next(registered, world.chance().nextLong())));
+        return device.generation().rolledBack();
+    }
+
+    /** Reports every in-sync mirror of the device, until none is left. */
+    void quarantine(Runnable then) {
+        device.mirrors().forEach(mirror -> mirror.suspect(world.agenda().now()));
+        list(members -> {
+            if (members.isEmpty()) {
+                device.generation(device.generation().reported());
+                then.run();
+            } else {
+                report(members, () -> quarantine(then));
+            }
+        });
+    }
+
+    /** Reports the in-sync mirrors that lack flushed data, again and again. */
+    void check(Predicate<InSyncMirror> lacksFlushedData) {
+        Runnable again =
+                () ->
+                        life.after(
+                                world.chance().between(Nanos.seconds(1), Nanos.seconds(4)),
+                                () -> check(lacksFlushedData));
+        list(members -> report(members.stream().filter(lacksFlushedData).toList(), again));
+    }
+
+    private void list(Consumer<List<InSyncMirror>> then) {
+        AtomicBoolean over = new AtomicBoolean();
+        world.metadata()
+                .ask(
+                        life,
+                        new Query.ListInSyncMirrors(device.device(), 0),
+                        answer -> {
+                            if (answer instanceof Answer.InSyncMirrors page
+                                    && !over.getAndSet(true)) {
+                                then.accept(page.mirrors());
+                            }
+                        });
+        life.after(
+                Nanos.seconds(1),
+                () -> {
+                    if (!over.getAndSet(true)) {
+                        list(then);
+                    }
+                });
+    }
+
+    private void report(List<InSyncMirror> members, Runnable then) {
+        if (members.isEmpty()) {
+            then.run();
+        } else {
+            new Errand(
+                            life,
+                            new Command.ReportRollback(life.holder(), device.device(), members),
+                            _ -> life.after(Nanos.millis(10), then))
+                    .begin();
+        }
+    }
+
+    /** A coordinator of this process has completed a flush. The report may get lost. */
+    void flushed(ExtentFlush flush) {
+        if (flushes.isEmpty()) {
+            life.after(
+                    world.chance().skewed(Nanos.millis(100), Nanos.seconds(2)),
+                    () -> {
+                        world.metadata()
+                                .submit(
+                                        life,
+                                        new Command.RecordFlushes(List.copyOf(flushes.values())),
+                                        _ -> {});
+                        flushes.clear();
+                    });
+        }
+        flushes.put(flush.extent(), flush);
+    }
+}

@@ -1,0 +1,83 @@
+package io.ashlar.metadata.codec;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.DeviceGeneration;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.proto.Rows;
+
+import java.util.List;
+
+/** The values by which rolled-back devices and mirrors are recognized. */
+final class RollbackCodec {
+    private RollbackCodec() {}
+
+    static Rows.FlushedPosition encode(FlushedPosition position) {
+        return Rows.FlushedPosition.newBuilder()
+                .setEpoch(position.epoch())
+                .setSeq(position.seq())
+                .build();
+    }
+
+    static FlushedPosition decode(Rows.FlushedPosition p) {
+        return new FlushedPosition(p.getEpoch(), p.getSeq());
+    }
+
+    static Rows.DeviceGeneration encode(DeviceGeneration generation) {
+        return Rows.DeviceGeneration.newBuilder()
+                .setNumber(generation.number())
+                .setToken(generation.token())
+                .build();
+    }
+
+    static DeviceGeneration decode(Rows.DeviceGeneration p) {
+        return new DeviceGeneration(p.getNumber(), p.getToken());
+    }
+
+    static List<Rows.ExtentFlush> encodeFlushes(List<ExtentFlush> flushes) {
+        return flushes.stream()
+                .map(flush ->
+                        Rows.ExtentFlush.newBuilder()
+                                .setExtent(flush.extent().value())
+                                .setLeaseEpoch(flush.leaseEpoch())
+                                .setPosition(encode(flush.position()))
+                                .build())
+                .toList();
+    }
+
+    static List<ExtentFlush> decodeFlushes(List<Rows.ExtentFlush> flushes) {
+        return flushes.stream()
+                .map(p ->
+                        new ExtentFlush(
+                                new ExtentId(p.getExtent()),
+                                p.getLeaseEpoch(),
+                                decode(p.getPosition())))
+                .toList();
+    }
+
+    static List<Rows.InSyncMirror> encodeMirrors(List<InSyncMirror> mirrors) {
+        return mirrors.stream()
+                .map(m ->
+                        Rows.InSyncMirror.newBuilder()
+                                .setMirror(m.mirror().value())
+                                .setVolume(m.volume().value())
+                                .setSetVersion(m.setVersion())
+                                .setFlushed(encode(m.flushed()))
+                                .build())
+                .toList();
+    }
+
+    static List<InSyncMirror> decodeMirrors(List<Rows.InSyncMirror> mirrors) {
+        return mirrors.stream()
+                .map(p ->
+                        new InSyncMirror(
+                                new MirrorId(p.getMirror()),
+                                new VolumeId(p.getVolume()),
+                                p.getSetVersion(),
+                                decode(p.getFlushed())))
+                .toList();
+    }
+}

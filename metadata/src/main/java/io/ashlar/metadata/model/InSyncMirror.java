@@ -1,0 +1,13 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+
+/**
+ * A member of an in-sync set, with what its server needs to check that it was not rolled back.
+ *
+ * @param setVersion of the extent's in-sync set
+ * @param flushed the position that the mirror must have reached
+ */
+public record InSyncMirror(
+        MirrorId mirror, VolumeId volume, long setVersion, FlushedPosition flushed) {}
