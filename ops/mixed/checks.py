@@ -57,7 +57,8 @@ def show_volumes(world: World) -> dict[str, Json]:
 
     def show(name: str) -> None:
         views[name] = world.commands.require("volume", "show", name)
-    world.threads.run_all([functools.partial(show, name) for name in world.volumes])
+    world.threads.run_all([functools.partial(show, volume.name)
+                           for volume in world.shared_volumes()])
     return views
 
 

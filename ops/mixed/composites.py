@@ -20,7 +20,7 @@ def grow_during_snapshot(s: Step) -> None:
     """A group snapshot waits for one volume's server, while the other volume grows and changes."""
     world, threads, healed = s.world, s.world.threads, threading.Event()
     volume, task = s.rng.choice(world.shared_volumes()), s.task()
-    blocker = operations.create(task, mirrors=1)
+    blocker = operations.create(task, on_one_server=True)
     checks.await_redundancy(world)
     world.cluster.stop([task.query("volume", "show", blocker.name)["mirrors"][0]["server"]])
     snapshot_task, growth_task = s.task(healed), s.task(healed)

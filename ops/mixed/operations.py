@@ -44,12 +44,12 @@ def operation(volumes: int = 1, exclusive: bool = False) -> Callable[[F], F]:
 
 
 @operation(volumes=0)
-def create(task: Task, encrypted: bool = False, mirrors: int | None = None) -> Volume:
+def create(task: Task, encrypted: bool = False, on_one_server: bool = False) -> Volume:
     """Two mirrors or more by default, so that one rolled-back server loses nothing."""
     name, size = task.name("v"), MIB + _random_size(task, 3)
     task.command("volume", "create", name, "--size", size,
-                 "--extent-size", task.rng.choice([2, 3, 64]) * MIB,
-                 "--mirrors", mirrors or task.rng.choice([2, 3]),
+                 "--extent-size", (64 if on_one_server else task.rng.choice([2, 3, 64])) * MIB,
+                 "--mirrors", 1 if on_one_server else task.rng.choice([2, 3]),
                  *_master_key(task, encrypted), done_if="ALREADY_EXISTS")
     volume = task.add(name, Image(size), encrypted)
     task.write(volume)

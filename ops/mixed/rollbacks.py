@@ -7,12 +7,14 @@ import shutil
 import signal
 from collections.abc import Sequence
 
-from . import checks
+from . import checks, operations
 from .client import Client
 from .cluster import DUPLICATE, PEERS, SERVERS
 from .disk import run
 from .errors import Unavailable, Violation
 from .load import Step, step
+
+FLUSH_REPORT_SECONDS = 2  # FlushReports.INTERVAL
 
 
 @step
@@ -29,6 +31,29 @@ def roll_back_running_server(s: Step) -> None:
 def roll_back_device(s: Step) -> None:
     _roll_back_server(s, running=s.rng.random() < 0.5, device_only=True,
                       others_away=s.rng.random() < 0.5)
+
+
+@step
+def roll_back_only_mirror(s: Step) -> None:
+    """The volume is not served until an override, and then holds what the image holds."""
+    world, cluster, task = s.world, s.world.cluster, s.task()
+    volume = operations.create(task, on_one_server=True)
+    world.reserved.add(volume.name)
+    mirror = task.query("volume", "show", volume.name)["mirrors"][0]
+    server, old_content = mirror["server"], volume.image.copy()
+    image = _take_image(s, server, running=False)
+    cluster.heal()
+    task.write(volume)
+    _stop_redundant_server(s, server, signal.SIGTERM)
+    _restore(image, [cluster.data(server), cluster.device(server)])
+    cluster.heal()
+    _read_if_served(world.client(volume, s.rng), server)
+    task.command("volume", "override", volume.name, "--mirror", mirror["id"],
+                 "--reason", "rolled back", "--accept-loss")
+    volume.replace(old_content)
+    world.reserved.clear()
+    checks.check_contents(world, s.rng)
+    operations.delete(task, volume)
 
 
 @step
@@ -75,6 +100,8 @@ def _roll_back_server(s: Step, running: bool, device_only: bool, others_away: bo
     checks.await_redundancy(world)
     world.threads.run_all([functools.partial(s.task().write, volume)
                            for volume in world.shared_volumes()])
+    if running:  # only the flushed positions in the tables show that such an image is old
+        world.threads.sleep(2 * FLUSH_REPORT_SECONDS + world.commands.usual_seconds)
     _stop_redundant_server(s, server, s.rng.choice([signal.SIGTERM, signal.SIGKILL]))
     if others_away:
         cluster.stop([other for other in SERVERS if other != server])
@@ -90,7 +117,7 @@ def _roll_back_server(s: Step, running: bool, device_only: bool, others_away: bo
 
 def _read_if_served(client: Client, server: str) -> None:
     with client, contextlib.suppress(Unavailable):
-        client.attach(server, timeout=8)
+        client.attach(server, timeout=5)
         client.read_everything()
 
 
