@@ -15,7 +15,7 @@ import io.ashlar.metadata.raft.PeerSurvey;
 final class AttentiveClient implements MetadataClient {
 
     private final MetadataClient group;
-    private final PeerSurvey peers;
+    private final Surveys peers;
 
     /**
      * Calls the group through another client, which it closes.
@@ -24,7 +24,7 @@ final class AttentiveClient implements MetadataClient {
      */
     AttentiveClient(MetadataClient group, PeerSurvey peers) {
         this.group = group;
-        this.peers = peers;
+        this.peers = new Surveys(peers);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,15 +44,18 @@ final class Question<A> {
 
     private final CompletableFuture<A> answer;
 
-    private PeerSurvey asked;
+    private final Surveys surveys;
+
+    /** Empty until the answer is slow. */
+    private List<PeerState> peers = List.of();
 
     /**
      * Begins to ask.
      *
-     * @param peers what they say of themselves; they are asked again while that explains nothing
+     * @param surveys consulted if the answer is slow, and again while that explains nothing
      */
-    Question(PeerSurvey peers, Supplier<A> ask) {
-        asked = peers;
+    Question(Surveys surveys, Supplier<A> ask) {
+        this.surveys = surveys;
         answer =
                 CompletableFuture.supplyAsync(
                         ask, task -> Thread.ofPlatform().daemon().name("question").start(task));
@@ -84,9 +88,11 @@ final class Question<A> {
             return result();
         }
         while (true) {
-            var _ = CompletableFuture.anyOf(asked.over(), answer.handle((_, _) -> true)).join();
+            PeerSurvey survey = surveys.current();
+            var _ = CompletableFuture.anyOf(survey.over(), answer.handle((_, _) -> true)).join();
+            peers = survey.peers();
             Optional<String> obstacle =
-                    answer.isDone() ? Optional.empty() : MetadataGroup.obstacle(asked.peers());
+                    answer.isDone() ? Optional.empty() : MetadataGroup.obstacle(peers);
             boolean starting = System.nanoTime() - begun < start.toNanos() && !stuck();
             if (obstacle.isPresent() && !starting && !over(MOMENT)) { // it may be on its way
                 throw new StorageException(ErrorCode.UNAVAILABLE, obstacle.get());
@@ -94,17 +100,16 @@ final class Question<A> {
             if (over(AGAIN)) {
                 return result();
             }
-            asked = asked.again();
         }
     }
 
     private boolean stuck() {
-        return asked.peers().stream().anyMatch(peer -> STUCK.contains(peer.role()));
+        return peers.stream().anyMatch(peer -> STUCK.contains(peer.role()));
     }
 
     /** Whether there is a peer that may have it, and may do later what was asked. */
     boolean mayHaveArrived() {
-        return asked.peers().stream().anyMatch(peer -> LISTENING.contains(peer.role()));
+        return peers.isEmpty() || peers.stream().anyMatch(peer -> LISTENING.contains(peer.role()));
     }
 
     private A result() {

@@ -5,6 +5,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -158,6 +160,7 @@ final class Session {
      */
     static <T> T patiently(Supplier<T> question) {
         long begun = System.nanoTime();
+        Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
         while (true) {
             try {
                 return question.get();
@@ -166,6 +169,7 @@ final class Session {
                         || System.nanoTime() - begun > PATIENCE.toNanos()) {
                     throw e;
                 }
+                LockSupport.parkNanos(backoff.next().toNanos());
             }
         }
     }

@@ -11,11 +11,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.MetadataGroup;
 import io.ashlar.metadata.raft.PeerSurvey;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -27,6 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Questions to a group that cannot answer. */
 class QuestionTest {
@@ -96,7 +94,7 @@ class QuestionTest {
             nobody = new HostPort("127.0.0.1", closed.getLocalPort());
         }
         PeerSurvey survey = new MetadataGroup(List.of(nobody), Optional.empty()).survey();
-        Question<Answer> question = new Question<>(survey, answer::join);
+        Question<Answer> question = new Question<>(new Surveys(survey), answer::join);
         var _ = survey.over().join(); // nobody is there
         CompletableFuture<Answer> got = CompletableFuture.supplyAsync(question::answerOfStarting);
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
