@@ -24,7 +24,8 @@ public interface ControlPlane {
 
     /**
      * Proposes a change of an in-sync set, batched with those of other extents; repeated
-     * identically until it is answered.
+     * identically until it is answered. A change that is proposed again meanwhile may be answered
+     * only once.
      */
     void propose(
             Command.MemberChange change,

@@ -33,6 +33,12 @@ final class RouteSearch {
     private ErrorCode code = ErrorCode.UNAVAILABLE;
     private String message = "the metadata group does not answer";
 
+    /** The last request to the local host. */
+    private Optional<Reply<Route>> attaching = Optional.empty();
+
+    /** The servers that the volume lacks, as the tables were read last. */
+    private Optional<String> missing = Optional.empty();
+
     /** Of a client that names this publication of the volume, or 0 for none. */
     RouteSearch(LeaseContext context, VolumeHost host, long publication, Reply<Route> reply) {
         this.context = context;
@@ -67,7 +73,7 @@ final class RouteSearch {
 
     private void here() {
         if (!answered) {
-            host.attach(
+            Reply<Route> attached =
                     orElse((why, text) -> {
                         switch (why) {
                             case HELD -> atHolder(text);
@@ -75,7 +81,9 @@ final class RouteSearch {
                             case CONFLICT, UNAVAILABLE -> later(why, text);
                             default -> failed(why, text);
                         }
-                    }));
+                    });
+            attaching = Optional.of(attached);
+            host.attach(attached);
         }
     }
 
@@ -105,6 +113,7 @@ final class RouteSearch {
     }
 
     private void knock(String held, Optional<VolumeView> found) {
+        found.ifPresent(view -> missing = MissingMirrors.of(view));
         Optional<Holder> other =
                 found.flatMap(view -> view.volume().lease().holder())
                         .filter(holder -> !context.isSelf(holder.server()));
@@ -132,10 +141,15 @@ final class RouteSearch {
     }
 
     private void giveUp() {
+        if (answered) {
+            return;
+        }
+        attaching.ifPresent(host::withdraw);
+        String cause = host.epoch().flatMap(ServedEpoch::awaited).or(() -> missing).orElse(message);
         failed(
                 code,
                 "volume '%s' is not served within %d s: %s"
-                        .formatted(host.name(), PATIENCE.toSeconds(), message));
+                        .formatted(host.name(), PATIENCE.toSeconds(), cause));
     }
 
     private void failed(ErrorCode why, String text) {

@@ -19,14 +19,17 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -74,6 +77,9 @@ public final class ServedEpoch {
     /** Every mirror whose answers come here. */
     private final Set<MirrorId> mirrors = new HashSet<>();
 
+    /** Where they are. */
+    private final Map<MirrorId, LocationRow> locations = new HashMap<>();
+
     /** Whether the takeover was completed; it stays so after the end. */
     private boolean served;
 
@@ -82,6 +88,9 @@ public final class ServedEpoch {
 
     /** Whether a mirror was mended or brought back. */
     private boolean mended;
+
+    /** Whether the report that the origin is copied is in flight. */
+    private boolean reportingCopy;
 
     /** When it last had a client or work of its own. */
     private long neededAt;
@@ -201,6 +210,7 @@ public final class ServedEpoch {
 
     private void connect(VolumeView view, Set<ServerId> known) {
         view.extents().forEach(extent -> mirrors.addAll(extent.mirrors()));
+        locations.putAll(view.locations());
         mirrors.forEach(mirror -> context.receivers().put(mirror, this::received));
         for (ServerId server : List.copyOf(coordinator.servers())) {
             if (!known.contains(server)) {
@@ -226,6 +236,22 @@ public final class ServedEpoch {
         // An older version loses the key that is to lie beside a mirror: it is as good as gone.
         boolean able = row.policy().key().isEmpty() || context.port().keepsSnapshots(server);
         guarded(() -> coordinator.link(server, up && able));
+    }
+
+    /** What the takeover waits for; empty if it is complete. */
+    Optional<String> awaited() {
+        List<ExtentRow> waiting =
+                coordinator.status().stream()
+                        .filter(extent -> !extent.active())
+                        .map(VolumeCoordinator.ExtentStatus::row)
+                        .toList();
+        return served || waiting.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        MissingMirrors.ofTakeover(
+                                waiting,
+                                locations,
+                                server -> context.isSelf(server) || context.port().up(server)));
     }
 
     /** Whether no mirror has been reached for too long, though others may reach one. */
@@ -288,9 +314,14 @@ public final class ServedEpoch {
 
     /** All that the volume inherited is on its own mirrors: the origin is told to go. */
     private void originCopied() {
+        if (reportingCopy) {
+            return;
+        }
+        reportingCopy = true;
         submit(
                 new Command.OriginCopied(volume(), number()),
                 answer -> {
+                    reportingCopy = false;
                     if (answer instanceof Answer.Done) {
                         watcher.happened(this, "stands alone, everything inherited is copied");
                         standAlone();

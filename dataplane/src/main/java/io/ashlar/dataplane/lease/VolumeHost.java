@@ -106,6 +106,11 @@ public final class VolumeHost {
         }
     }
 
+    /** Forgets a client that no longer waits for {@link #attach}. */
+    void withdraw(Reply<Route> reply) {
+        waiting.remove(reply);
+    }
+
     /**
      * Coordinates the volume if nobody does, so that its mirrors come back; less and less often if
      * that brings nothing. Clients that wait for the volume are not concerned.

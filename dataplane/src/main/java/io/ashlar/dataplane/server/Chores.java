@@ -2,6 +2,8 @@ package io.ashlar.dataplane.server;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.common.time.Durations;
 import io.ashlar.common.time.Grid;
 import java.time.Duration;
 import java.util.HashSet;
@@ -45,7 +47,11 @@ final class Chores implements AutoCloseable {
      * @return has it done again at once
      */
     Runnable every(Duration period, String name, Runnable chore) {
-        return paced(period, _ -> Duration.ofNanos(Grid.pauseNanos(period.toNanos())), name, chore);
+        return start(
+                backoff(period),
+                _ -> Duration.ofNanos(Grid.pauseNanos(period.toNanos())),
+                name,
+                chore);
     }
 
     /**
@@ -53,15 +59,15 @@ final class Chores implements AutoCloseable {
      * time, on the chore's thread: whatever else makes it needed has it done at once.
      */
     Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable chore) {
-        return paced(period, _ -> needed.getAsBoolean() ? period : REST, name, chore);
+        return start(backoff(period), _ -> needed.getAsBoolean() ? period : REST, name, chore);
     }
 
     /**
      * The same, but {@link #poll} finds out when it is needed again. That is asked on any thread.
      */
     Runnable polled(Duration period, BooleanSupplier needed, String name, Runnable chore) {
-        return paced(
-                period,
+        return start(
+                backoff(period),
                 wake -> {
                     if (needed.getAsBoolean()) {
                         return period;
@@ -86,11 +92,21 @@ final class Chores implements AutoCloseable {
     /**
      * Does {@code chore} now and then again and again until closed.
      *
-     * @param retry the pause after a failure
+     * @param retry the longest pause after a failure; it does not grow
      * @param pace tells any other pause; it is given what ends that early
      * @return has it done again at once
      */
     Runnable paced(Duration retry, Function<Runnable, Duration> pace, String name, Runnable chore) {
+        return start(new Backoff(retry, retry), pace, name, chore);
+    }
+
+    /** A task that keeps failing runs up to four times less often. */
+    private static Backoff backoff(Duration period) {
+        return new Backoff(period, Durations.times(period, 4, 1));
+    }
+
+    private Runnable start(
+            Backoff retry, Function<Runnable, Duration> pace, String name, Runnable chore) {
         Semaphore due = new Semaphore(0);
         Runnable wake = due::release;
         threads.add(
@@ -101,7 +117,9 @@ final class Chores implements AutoCloseable {
                             Duration next;
                             do {
                                 due.drainPermits();
-                                next = once(name, chore, () -> pace.apply(wake)).orElse(retry);
+                                Optional<Duration> done = once(name, chore, () -> pace.apply(wake));
+                                done.ifPresent(_ -> retry.reset());
+                                next = done.orElseGet(retry::next);
                             } while (!pause(due, next));
                         }));
         return wake;

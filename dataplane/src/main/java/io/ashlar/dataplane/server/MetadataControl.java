@@ -5,7 +5,9 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.server.SharedRequests.Late;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
@@ -24,21 +26,33 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Carries the shards' wishes to the metadata group, each on a virtual thread of its own. */
+/**
+ * Sends the shards' requests to the metadata group on virtual threads. Equal commands, and reads of
+ * one volume, have one request in flight; retries back off.
+ */
 final class MetadataControl implements ControlPlane, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataControl.class);
-    private static final Duration RETRY = Duration.ofMillis(100);
+    private static final Duration FIRST_RETRY = Duration.ofMillis(100);
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(1);
 
     private final MetadataClient client;
     private final Holder self;
     private final Proposals proposals;
     private final FlushReports flushes;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final SharedRequests<Command, Answer> commands =
+            new SharedRequests<>(Late.JOINS, this::untilAnswered);
+    private final SharedRequests<VolumeId, Optional<Optional<VolumeView>>> reads =
+            new SharedRequests<>(Late.WAITS_FOR_NEXT, this::viewOf);
+
+    /** Whether the current outage has been logged. */
+    private final AtomicBoolean outage = new AtomicBoolean();
 
     MetadataControl(MetadataClient client, Holder self) {
         this.client = client;
@@ -49,7 +63,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
 
     @Override
     public void submit(Command command, Consumer<Answer> answer) {
-        Thread.startVirtualThread(() -> answer.accept(untilAnswered(command)));
+        commands.add(command, answer);
     }
 
     @Override
@@ -94,13 +108,14 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
     }
 
     private Answer acquired(VolumeId volume) {
+        Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
             Answer answer = once(new Command.AcquireLease(volume, self, false));
             // A lease may yet be granted after no answer: nobody else could have it then.
             boolean unknown =
                     answer instanceof Answer.Rejected rejected
                             && rejected.code() == ErrorCode.UNAVAILABLE;
-            if (!unknown || pauseOrClosed()) {
+            if (!unknown || pauseOrClosed(backoff)) {
                 return answer;
             }
         }
@@ -108,7 +123,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
 
     @Override
     public void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view) {
-        Thread.startVirtualThread(() -> view.accept(viewOf(volume)));
+        reads.add(volume, view);
     }
 
     private Optional<Optional<VolumeView>> viewOf(VolumeId volume) {
@@ -121,6 +136,9 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
             };
         } catch (StorageException e) {
             LOG.debug("how volume {} stands is not known: {}", volume, e.getMessage());
+            return Optional.empty();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.error("the metadata group could not be asked", e);
             return Optional.empty();
         }
     }
@@ -141,26 +159,30 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
     }
 
     private Answer untilAnswered(Supplier<Answer> question) {
+        Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
             try {
-                return question.get();
+                Answer answer = question.get();
+                outage.set(false);
+                return answer;
             } catch (StorageException e) {
-                if (closed.getCount() > 0) { // else the server stops, and its client with it
+                // A server that stops closes its client: that is no outage.
+                if (closed.getCount() > 0 && !outage.getAndSet(true)) {
                     LOG.warn("{}", e.getMessage());
                 }
             } catch (RuntimeException | OutOfMemoryError e) {
                 // Who waits for this answer does nothing else until it has come.
                 LOG.error("the metadata group could not be asked", e);
             }
-            if (pauseOrClosed()) {
+            if (pauseOrClosed(backoff)) {
                 return new Answer.Rejected(ErrorCode.UNAVAILABLE, "the server stops");
             }
         }
     }
 
-    private boolean pauseOrClosed() {
+    private boolean pauseOrClosed(Backoff backoff) {
         try {
-            return closed.await(RETRY.toMillis(), TimeUnit.MILLISECONDS);
+            return closed.await(backoff.next().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;

@@ -1,11 +1,16 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.time.Backoff;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -25,7 +30,12 @@ final class Proposals implements AutoCloseable {
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {}
 
     private final BlockingQueue<Proposal> queue = new LinkedBlockingQueue<>();
+
+    /** Queued or in flight. */
+    private final Set<Command.MemberChange> unanswered = ConcurrentHashMap.newKeySet();
+
     private final Function<Command, Answer> submit;
+    private final Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofSeconds(1));
     private final Thread sender;
 
     Proposals(Function<Command, Answer> submit) {
@@ -33,10 +43,13 @@ final class Proposals implements AutoCloseable {
         this.sender = Thread.ofVirtual().name("proposals").start(this::send);
     }
 
+    /** Ignores a change that is equal to an unanswered one: it is from the same coordinator. */
     void add(
             Command.MemberChange change,
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {
-        queue.add(new Proposal(change, answer));
+        if (unanswered.add(change)) {
+            queue.add(new Proposal(change, answer));
+        }
     }
 
     private void send() {
@@ -58,9 +71,11 @@ final class Proposals implements AutoCloseable {
     private void deliverAll(List<Proposal> batch) {
         try {
             deliver(batch);
+            backoff.reset();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("in-sync set changes are proposed again", e);
             queue.addAll(batch); // a repetition has one effect
+            LockSupport.parkNanos(backoff.next().toNanos());
         }
     }
 
@@ -68,6 +83,7 @@ final class Proposals implements AutoCloseable {
         Answer answer =
                 submit.apply(
                         new Command.ChangeMembers(batch.stream().map(Proposal::change).toList()));
+        batch.forEach(proposal -> unanswered.remove(proposal.change()));
         if (answer instanceof Answer.MembersChanged changed) {
             for (int i = 0; i < batch.size(); i++) {
                 answer(batch.get(i), changed.results().get(i));

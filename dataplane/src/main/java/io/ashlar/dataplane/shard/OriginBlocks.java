@@ -1,12 +1,14 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.block.Payload;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.coordinator.BlockSource;
 import io.ashlar.dataplane.lease.OriginSource;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OriginBlocks implements OriginSource {
 
-    private static final long AGAIN_MILLIS = 250;
+    private final Backoff backoff = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(2));
 
     private final Shard shard;
     private final Origin origin;
@@ -29,6 +31,7 @@ final class OriginBlocks implements OriginSource {
     private @Nullable SnapshotBlocks blocks;
     private boolean deleted;
     private boolean closed;
+    private boolean retryScheduled;
 
     OriginBlocks(Shard shard, Origin origin) {
         this.shard = shard;
@@ -56,7 +59,7 @@ final class OriginBlocks implements OriginSource {
             return;
         }
         if (row.isEmpty()) {
-            Future<?> _ = shard.loop().schedule(this::look, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+            retryLater();
             return;
         }
         SnapshotBlocks opened = new SnapshotBlocks(shard, view.orElseThrow(), row.get());
@@ -64,6 +67,21 @@ final class OriginBlocks implements OriginSource {
         List<Consumer<BlockSource>> ready = waiting;
         waiting = new ArrayList<>();
         ready.forEach(request -> request.accept(opened));
+    }
+
+    /** One timer, however often {@link #look} is called meanwhile. */
+    private void retryLater() {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            Future<?> _ =
+                    shard.loop()
+                            .schedule(this::retry, backoff.next().toNanos(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void retry() {
+        retryScheduled = false;
+        look();
     }
 
     @Override

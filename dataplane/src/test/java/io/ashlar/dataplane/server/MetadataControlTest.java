@@ -16,8 +16,12 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +55,74 @@ class MetadataControlTest {
         public void close() {
             closed.countDown();
         }
+    }
+
+    /** Each request waits until the test lets it end; the first ones fail. */
+    private static final class Slow implements MetadataClient {
+        final BlockingQueue<Object> requests = new LinkedBlockingQueue<>();
+        final Semaphore ends = new Semaphore(0);
+        final AtomicInteger failures = new AtomicInteger();
+
+        private void arrive(Object request) {
+            requests.add(request);
+            ends.acquireUninterruptibly();
+            if (failures.getAndDecrement() > 0) {
+                throw new StorageException(ErrorCode.UNAVAILABLE, "does not answer");
+            }
+        }
+
+        @Override
+        public Answer submit(Command command) {
+            arrive(command);
+            return new Answer.Done();
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            arrive(query);
+            return new Answer.Rejected(ErrorCode.NOT_FOUND, "no such volume");
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    @Test
+    void aCommandThatIsRepeatedDuringAnOutageHasOneRequestInFlightAndLogsOneLine()
+            throws InterruptedException {
+        Logger logger = (Logger) LoggerFactory.getLogger(MetadataControl.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        Slow group = new Slow();
+        group.failures.set(2);
+        CountDownLatch answers = new CountDownLatch(50);
+        try (MetadataControl control = new MetadataControl(group, SELF)) {
+            for (int i = 0; i < 50; i++) {
+                control.submit(
+                        new Command.OriginCopied(new VolumeId(1), 1), _ -> answers.countDown());
+            }
+            group.ends.release(100);
+            answers.await();
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertEquals(3, group.requests.size());
+        assertEquals(1, lines.list.size());
+    }
+
+    @Test
+    void readsOfAVolumeThatGatherShareOneThatBeginsAfterThem() throws InterruptedException {
+        Slow group = new Slow();
+        CountDownLatch answers = new CountDownLatch(50);
+        try (MetadataControl control = new MetadataControl(group, SELF)) {
+            for (int i = 0; i < 50; i++) {
+                control.read(new VolumeId(1), _ -> answers.countDown());
+            }
+            group.ends.release(100);
+            answers.await();
+        }
+        assertEquals(2, group.requests.size());
     }
 
     @Test

@@ -33,6 +33,7 @@ final class NbdClient implements AutoCloseable {
     }
 
     private static final int EXPORT_NAME = 1;
+    private static final int GO = 7;
     private static final int STRUCTURED_REPLY = 8;
     private static final int SET_META_CONTEXT = 10;
 
@@ -79,6 +80,30 @@ final class NbdClient implements AutoCloseable {
         option(EXPORT_NAME, name);
         size = in.readLong();
         in.readUnsignedShort();
+    }
+
+    /** The message with which a server refuses {@code NBD_OPT_GO}. */
+    static String refusal(HostPort server, String volume) throws IOException {
+        try (Socket socket = new Socket(server.host(), server.port())) {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            byte[] name = volume.getBytes(StandardCharsets.UTF_8);
+            in.skipNBytes(18);
+            socket.getOutputStream()
+                    .write(
+                            ByteBuffer.allocate(26 + name.length)
+                                    .putInt(3)
+                                    .putLong(OPTION_MAGIC)
+                                    .putInt(GO)
+                                    .putInt(6 + name.length)
+                                    .putInt(name.length)
+                                    .put(name)
+                                    .array());
+            in.skipNBytes(12);
+            if (in.readInt() >= 0) {
+                throw new IOException("not refused");
+            }
+            return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+        }
     }
 
     private void option(int code, byte[] data) throws IOException {

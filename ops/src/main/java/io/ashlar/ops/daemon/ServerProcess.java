@@ -44,6 +44,9 @@ public final class ServerProcess implements AutoCloseable {
                 new RaftMetadataClient(
                         group, RaftMetadataClient.DEFAULT_LIMIT, config.security().tls());
         try {
+            if (client instanceof RaftMetadataClient raft) {
+                raft.countIn(metrics);
+            }
             StorageServer server = startWhenTheGroupServes(config, client, metrics);
             return new ServerProcess(metrics, client, server);
         } catch (RuntimeException e) {

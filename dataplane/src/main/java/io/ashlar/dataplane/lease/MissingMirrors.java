@@ -1,0 +1,77 @@
+package io.ashlar.dataplane.lease;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Names the servers that keep a volume from being served, for the error that a client gets. */
+final class MissingMirrors {
+
+    private MissingMirrors() {}
+
+    /** By the tables; empty if every extent has an in-sync mirror on a server that is alive. */
+    static Optional<String> of(VolumeView view) {
+        return lost(
+                inSync(view.extents(), view.locations()),
+                server -> {
+                    ServerRow row = view.servers().get(server);
+                    return row != null && row.state() == ServerState.ALIVE;
+                });
+    }
+
+    /** What the takeover of these extents waits for, by the coordinator's links. */
+    static String ofTakeover(
+            List<ExtentRow> extents,
+            Map<MirrorId, LocationRow> locations,
+            Predicate<ServerId> linked) {
+        List<List<ServerId>> sets = inSync(extents, locations);
+        List<ServerId> all = sets.stream().flatMap(List::stream).toList();
+        List<ServerId> down = all.stream().filter(linked.negate()).toList();
+        return lost(sets, linked)
+                .orElseGet(() ->
+                        "the takeover waits for the in-sync mirrors on %s, or for the metadata group"
+                                .formatted(names((down.isEmpty() ? all : down).stream())));
+    }
+
+    private static Optional<String> lost(List<List<ServerId>> sets, Predicate<ServerId> up) {
+        String names =
+                names(
+                        sets.stream()
+                                .filter(set -> set.stream().noneMatch(up))
+                                .flatMap(List::stream));
+        return names.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "its latest writes are only on %s, which cannot be reached; see 'ashlar explain'"
+                                .formatted(names));
+    }
+
+    private static List<List<ServerId>> inSync(
+            List<ExtentRow> extents, Map<MirrorId, LocationRow> locations) {
+        return extents.stream()
+                .map(extent ->
+                        extent.inSync().stream()
+                                .map(mirror ->
+                                        Objects.requireNonNull(locations.get(mirror)).server())
+                                .toList())
+                .toList();
+    }
+
+    private static String names(Stream<ServerId> servers) {
+        return servers.map(server -> "server '" + server + "'")
+                .distinct()
+                .sorted()
+                .collect(Collectors.joining(" and "));
+    }
+}
