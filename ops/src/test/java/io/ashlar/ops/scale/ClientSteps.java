@@ -98,6 +98,71 @@ final class ClientSteps {
         written.put(number, last + 1);
     }
 
+    /** Begins a load that depends on the metadata group. */
+    Load load() {
+        if (clients.isEmpty()) {
+            throw new IllegalStateException("the step attach must come first");
+        }
+        return new Load();
+    }
+
+    /**
+     * Each attached client reads and writes every ten seconds, and must not fail. A twentieth as
+     * many others attach a volume, write and detach as often: they need leases, and may fail.
+     */
+    final class Load implements AutoCloseable {
+        private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+        private final int attached = clients.size();
+        private final int all = attached + Math.ceilDiv(attached, 20);
+        private final long began = System.nanoTime();
+        private final Map<Integer, Long> servedAt = new ConcurrentHashMap<>();
+        private final CompletableFuture<Void> running;
+        private volatile boolean over;
+
+        private Load() {
+            Timing.atOnce(
+                            all - attached,
+                            i -> GroupSteps.make(group.client(), prefix + (attached + i), EXTENT))
+                    .join();
+            running = Timing.atOnce(all, this::run);
+        }
+
+        private void run(int number) {
+            Timing.pause(INTERVAL.multipliedBy(number % 100).dividedBy(100));
+            while (!over) {
+                if (number < attached) {
+                    use(number);
+                    servedAt.put(number, System.nanoTime());
+                    Timing.pause(INTERVAL);
+                } else if (connected(number, number % spread)) {
+                    use(number);
+                    Objects.requireNonNull(clients.remove(number)).close();
+                    servedAt.put(number, System.nanoTime());
+                    Timing.pause(INTERVAL);
+                } else {
+                    Timing.pause(Duration.ofMillis(250));
+                }
+            }
+        }
+
+        long began() {
+            return began;
+        }
+
+        boolean allServedSince(long nanos) {
+            return servedAt.values().stream().filter(at -> at - nanos > 0).count() == all;
+        }
+
+        /** Throws what any client has thrown. */
+        @Override
+        public void close() {
+            over = true;
+            running.join();
+            tellFailures();
+        }
+    }
+
     /** The clients of the killed server attach at the others. */
     void kill() {
         processes.process("server-1").destroyForcibly();

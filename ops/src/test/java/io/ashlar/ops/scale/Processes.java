@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.config.HostPort;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +58,43 @@ record Processes(String script, Path directory) {
         env().get("nbd")
                 .forEach(uri -> all.add(HostPort.parse(URI.create(uri.asText()).getAuthority())));
         return all;
+    }
+
+    /** Where the servers answer scrapes. */
+    List<String> serverMetrics() {
+        return env().get("metrics").properties().stream()
+                .filter(process -> process.getKey().startsWith("server"))
+                .map(process -> process.getValue().asText())
+                .toList();
+    }
+
+    /** The requests that these servers have sent to metadata peers. */
+    static double metadataRequests(List<String> endpoints) {
+        if (endpoints.isEmpty()) {
+            throw new IllegalStateException("the cluster exports no metrics; use a new directory");
+        }
+        return endpoints.stream().mapToDouble(Processes::metadataRequests).sum();
+    }
+
+    private static double metadataRequests(String endpoint) {
+        String name = "ashlar_metadata_client_requests_total ";
+        try (InputStream in = URI.create("http://" + endpoint + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(name))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The size of the logs of all processes. */
+    long logBytes() {
+        return running().keySet().stream()
+                .mapToLong(name -> directory.resolve(name).resolve("log").toFile().length())
+                .sum();
     }
 
     SortedMap<String, ProcessHandle> running() {

@@ -32,6 +32,9 @@ public final class Scale {
                                     number(words, 1, 1000),
                                     number(words, 2, 1),
                                     number(words, 3, 3));
+                    case "starve" ->
+                            new Starvation(group, clients)
+                                    .run(number(words, 1, 300), number(words, 2, 5));
                     case "kill" -> clients.kill();
                     case "back" -> clients.back();
                     case "drain" -> clients.drain();
