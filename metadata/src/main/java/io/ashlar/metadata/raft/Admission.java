@@ -1,14 +1,7 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
-import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -20,6 +13,15 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How a peer whose disk holds nothing comes into its group. It may have been in it before, on a
@@ -151,7 +153,10 @@ final class Admission implements AutoCloseable {
         List<RaftPeer> without =
                 leader.peers().stream().filter(peer -> !isSelf(peer.getId())).toList();
         boolean listed = without.size() < leader.peers().size();
-        if (listed && !listening) {
+        if (listed && !listening && leader.hears().contains(self.getId())) {
+            // Its previous process a moment ago, or the original of a clone (PeerWatch).
+            tell("has an empty disk, and waits while the leader hears from a peer at its address");
+        } else if (listed && !listening) {
             tell("has an empty disk: the group is to forget the one that it had");
             change(leader, without);
         } else if (!listening) {

@@ -55,8 +55,10 @@ public final class CarefulRpc implements RpcType {
 
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                return super.newRaftServerRpc(
-                        SyncedAnswers.of(guard.map(g -> g.around(server)).orElse(server)));
+                GrpcServices transport =
+                        super.newRaftServerRpc(
+                                SyncedAnswers.of(guard.map(g -> g.around(server)).orElse(server)));
+                return guard.map(g -> g.around(transport, server)).orElse(transport);
             }
         };
     }

@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.Reason;
 
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -46,6 +48,7 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
     private final Supplier<Optional<SslContext>> tls;
     private final FollowerPulses pulses;
     private final ReadLease lease;
+    private final AtomicLong lostFrom = new AtomicLong(-1);
     private final FollowerReplies replies = new FollowerReplies();
     private volatile Optional<Pulse> pulse = Optional.empty();
 
@@ -73,7 +76,7 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
             long callId, boolean heartbeat) throws RaftLogIOException {
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
         if (request != null) {
-            replies.sending(request, System.nanoTime());
+            replies.sending(request, getFollower().getMatchIndex(), System.nanoTime());
         }
         return request;
     }
@@ -81,6 +84,33 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
     private void received(AppendEntriesReplyProto reply) {
         replies.received(reply);
         lease.accepted();
+        if (replies.showsLoss(reply)) {
+            lostFrom.set(reply.getNextIndex());
+        }
+    }
+
+    /**
+     * Ratis never lowers a match index: it would count entries that the follower has lost, and send
+     * them again only with the next new one.
+     */
+    private void resendLostEntries() {
+        long next = lostFrom.getAndSet(-1);
+        FollowerInfo follower = getFollower();
+        if (next >= 0 && next <= follower.getMatchIndex()) {
+            LOG.warn(
+                    "the metadata peer at {} was rolled back (restored from a snapshot or copy?): it had acknowledged entry {}, and now lacks entry {}. It is brought up to date",
+                    follower.getPeer().getAddress(),
+                    follower.getMatchIndex(),
+                    next);
+            follower.setSnapshotIndex(0); // the only way to reset the match index
+            follower.setNextIndex(next);
+        }
+    }
+
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+        return (GrpcServicesImpl)
+                ElectionGuard.unguarded(getServer().getRaftServer().getServerRpc());
     }
 
     @Override
@@ -91,6 +121,7 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
     /** Ratis asks once before each wait, on the sender's thread. */
     @Override
     public long getWaitTimeMs() {
+        resendLostEntries();
         if (!rests()) {
             endPulse();
         } else if (pulse.isEmpty()) {

@@ -1,13 +1,21 @@
 package io.ashlar.metadata.raft;
 
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.RaftServerRpc;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -17,7 +25,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Rules for elections that Ratis lacks. A vote leaves this peer only when the {@link ReadLease}
- * that its last reply to a leader supports has ended. Thread-safe.
+ * that its last reply to a leader supports has ended, and {@link RolledBackPeers} take no part.
+ * Thread-safe.
  */
 final class ElectionGuard {
 
@@ -27,12 +36,16 @@ final class ElectionGuard {
     private static final Duration PROMISE = ReadLease.LENGTH.multipliedBy(102).dividedBy(100);
 
     private final ReadLease lease;
+    private final RolledBackPeers rolledBack;
 
     /** The previous process may have replied to a leader just before this one started. */
     private volatile long lastAppend = System.nanoTime();
 
-    ElectionGuard(ReadLease lease) {
+    private volatile boolean reached;
+
+    ElectionGuard(ReadLease lease, RolledBackPeers rolledBack) {
         this.lease = lease;
+        this.rolledBack = rolledBack;
     }
 
     /** Ratis takes these to where its transport is made. */
@@ -49,6 +62,45 @@ final class ElectionGuard {
         return lease;
     }
 
+    RolledBackPeers rolledBack() {
+        return rolledBack;
+    }
+
+    /** Whether a leader has reached this process. */
+    boolean isReached() {
+        return reached;
+    }
+
+    /** The transport, for Ratis to request votes through. */
+    GrpcServices around(GrpcServices transport, RaftServer server) {
+        return (GrpcServices)
+                Proxy.newProxyInstance(
+                        GrpcServices.class.getClassLoader(),
+                        new Class<?>[] {GrpcServices.class},
+                        new Outgoing(transport, server, rolledBack));
+    }
+
+    /** The transport itself, whether it is guarded or not: Ratis' senders need its class. */
+    static RaftServerRpc unguarded(RaftServerRpc transport) {
+        return Proxy.isProxyClass(transport.getClass())
+                        && Proxy.getInvocationHandler(transport) instanceof Outgoing guarded
+                ? guarded.transport
+                : transport;
+    }
+
+    private record Outgoing(GrpcServices transport, RaftServer server, RolledBackPeers rolledBack)
+            implements InvocationHandler {
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            return method.getName().equals("requestVote")
+                    ? rolledBack.requestVote(
+                            server.getDivision(Group.ID),
+                            transport,
+                            (RequestVoteRequestProto) arguments[0])
+                    : pass(transport, method, arguments);
+        }
+    }
+
     /** The server, for everything that passes requests to it. */
     RaftServer around(RaftServer server) {
         return (RaftServer)
@@ -63,19 +115,29 @@ final class ElectionGuard {
             case "requestVote" -> {
                 return vote(server, (RequestVoteRequestProto) arguments[0]);
             }
-            case "appendEntries", "appendEntriesAsync" -> lastAppend = System.nanoTime();
+            case "appendEntries", "appendEntriesAsync" ->
+                    append(server, (AppendEntriesRequestProto) arguments[0]);
             case "transferLeadership", "transferLeadershipAsync" -> lease.suspend();
             default -> {}
         }
-        return invoke(server, method, arguments);
+        return pass(server, method, arguments);
     }
 
-    private static Object invoke(Object target, Method method, Object[] arguments)
-            throws Throwable {
+    private static Object pass(Object target, Method method, Object[] arguments) throws Throwable {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    private void append(RaftServer server, AppendEntriesRequestProto request) throws IOException {
+        lastAppend = System.nanoTime();
+        if (!reached) {
+            reached = true;
+            if (server.getGroupIds().iterator().hasNext()) {
+                rolledBack.checkSelf(server.getDivision(Group.ID), request);
+            }
         }
     }
 
@@ -85,6 +147,10 @@ final class ElectionGuard {
      */
     private RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
             throws IOException {
+        Division division = server.getDivision(Group.ID);
+        if (isCloneOfLeader(division, request) || rolledBack.isCandidate(division, request)) {
+            return rejection(division, request);
+        }
         RequestVoteReplyProto reply = server.requestVote(request);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             // From the vote on, the former leader's requests are rejected.
@@ -96,6 +162,31 @@ final class ElectionGuard {
             }
         }
         return reply;
+    }
+
+    /** Ratis grants a pre-vote to its own leader, which never asks while it leads. */
+    private boolean isCloneOfLeader(Division division, RequestVoteRequestProto request) {
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        return request.getPreVote()
+                && candidate.equals(division.getInfo().getLeaderId())
+                && promiseLeftNanos() > 0;
+    }
+
+    private static RequestVoteReplyProto rejection(
+            Division division, RequestVoteRequestProto request) {
+        RaftRpcRequestProto call = request.getServerRequest();
+        RequestVoteReplyProto.Builder reply =
+                RequestVoteReplyProto.newBuilder()
+                        .setServerReply(
+                                RaftRpcReplyProto.newBuilder()
+                                        .setRequestorId(call.getRequestorId())
+                                        .setReplyId(call.getReplyId())
+                                        .setRaftGroupId(call.getRaftGroupId())
+                                        .setCallId(call.getCallId()))
+                        .setTerm(division.getInfo().getCurrentTerm());
+        Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
+                .ifPresent(last -> reply.setLastEntry(last.toProto()));
+        return reply.build();
     }
 
     private long promiseLeftNanos() {

@@ -4,12 +4,14 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.file.DurableFile;
 import io.ashlar.metadata.catalog.NewBeginning;
 import io.ashlar.metadata.catalog.TableCopy;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.LiveTables;
+
+import org.apache.ratis.server.protocol.TermIndex;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * The directory of a peer that begins a group with tables from elsewhere: an export, or what the
@@ -52,7 +53,7 @@ public final class FirstPeer {
     public static void make(PeerConfig config, Instant at, Consumer<Consumer<TableRow>> rows) {
         // The log, too, begins behind any of the old group: a peer of it that comes back after all
         // is overruled, and brought up to date.
-        TermIndex begin = TermIndex.valueOf(at.getEpochSecond(), at.getEpochSecond());
+        TermIndex begin = TermIndex.valueOf(Generation.termAt(at), at.getEpochSecond());
         try (PeerDirectory directory = PeerDirectory.open(config)) {
             if (!directory.wasEmpty()) {
                 throw new StorageException(
@@ -69,10 +70,7 @@ public final class FirstPeer {
                     begin,
                     to -> rows.accept(row -> to.accept(anew.of(row))));
             HostPort self = config.self().address();
-            // As if it had voted for itself, and won.
-            DurableFile.replace(
-                    log.resolve("current").resolve("raft-meta"),
-                    "term=%d\nvotedFor=%s\n".formatted(begin.getTerm(), Group.peerId(self)));
+            SurvivingPeer.elect(log, begin.getTerm(), self);
             SurvivingPeer.alone(log, begin, self);
             Disk.REAL.syncTree(log);
             directory.begun();

@@ -16,17 +16,25 @@ final class FollowerReplies {
     /** Requests remembered; Ratis has fewer in flight. A reply to an older one is ignored. */
     private static final int IN_FLIGHT = 256;
 
-    private record Request(long callId, long term, long sentAt) {}
+    /**
+     * A request in flight.
+     *
+     * @param acknowledged the follower's match index, if the request tests that it has that entry
+     */
+    private record Request(long callId, long term, long sentAt, long acknowledged) {}
 
     private record Accepted(long term, long sentAt) {}
 
     private final @Nullable Request[] requests = new Request[IN_FLIGHT];
     private Optional<Accepted> newest = Optional.empty();
 
-    /** The request is about to be sent. */
-    synchronized void sending(AppendEntriesRequestProto request, long now) {
+    /** The request is about to be sent to a follower with this match index. */
+    synchronized void sending(AppendEntriesRequestProto request, long matchIndex, long now) {
+        boolean tests =
+                request.hasPreviousLog() && request.getPreviousLog().getIndex() >= matchIndex;
         long callId = request.getServerRequest().getCallId();
-        requests[slot(callId)] = new Request(callId, request.getLeaderTerm(), now);
+        requests[slot(callId)] =
+                new Request(callId, request.getLeaderTerm(), now, tests ? matchIndex : -1);
     }
 
     /** A follower whose log does not match accepts the leader all the same. */
@@ -38,6 +46,16 @@ final class FollowerReplies {
                 && reply.getResult() != AppendResult.NOT_LEADER) {
             accepted(request.term, request.sentAt);
         }
+    }
+
+    /** Whether the reply shows that the follower lacks an entry which it had acknowledged. */
+    synchronized boolean showsLoss(AppendEntriesReplyProto reply) {
+        long callId = reply.getServerReply().getCallId();
+        Request request = requests[slot(callId)];
+        return request != null
+                && request.callId == callId
+                && reply.getResult() == AppendResult.INCONSISTENCY
+                && reply.getNextIndex() <= request.acknowledged;
     }
 
     /** The follower has accepted a request that was sent at that time. */

@@ -1,12 +1,14 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
-import java.util.List;
-import java.util.UUID;
+
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+
+import java.util.List;
+import java.util.UUID;
 
 /**
  * What Raft calls the group and its peers. Both follow from addresses alone, because addresses are
@@ -29,15 +31,11 @@ final class Group {
         return HostPort.parse(peer.getAddress());
     }
 
+    static RaftPeer peer(HostPort address) {
+        return RaftPeer.newBuilder().setId(peerId(address)).setAddress(address.toString()).build();
+    }
+
     static RaftGroup of(List<HostPort> addresses) {
-        return RaftGroup.valueOf(
-                ID,
-                addresses.stream()
-                        .map(a ->
-                                RaftPeer.newBuilder()
-                                        .setId(peerId(a))
-                                        .setAddress(a.toString())
-                                        .build())
-                        .toList());
+        return RaftGroup.valueOf(ID, addresses.stream().map(Group::peer).toList());
     }
 }

@@ -7,19 +7,14 @@ import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
-import java.io.IOException;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.concurrent.TimeUnit;
+
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.client.api.GroupManagementApi;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.LogInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -34,6 +29,17 @@ import org.apache.ratis.util.TimeDuration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /**
  * Asks metadata peers about their group, and has the group changed. Each call connects anew: it is
  * for the rare moments in which a peer comes or goes.
@@ -47,6 +53,9 @@ final class Inquiry {
 
     /** With all of them, for who asks again and again. */
     private static final long LOOK_SECONDS = 4;
+
+    /** Two heartbeats at rest. A new leader starts with a second for a follower it never heard. */
+    private static final long HEARD_MILLIS = 900;
 
     private static final long ELECTION_MILLIS = 3_000;
 
@@ -99,7 +108,8 @@ final class Inquiry {
                                     log.getCommitted().getIndex(),
                                     Math.max(
                                             log.getLastEntry().getIndex(),
-                                            log.getLastSnapshot().getIndex())))
+                                            log.getLastSnapshot().getIndex())),
+                            heard(info.getRoleInfoProto()))
                     : new Word.Nothing(true);
         } catch (IOException | RuntimeException e) { // gRPC's
             LOG.debug("{} does not say what it holds", address, e);
@@ -107,6 +117,16 @@ final class Inquiry {
                     .<Word>map(why -> new Word.Silence(PeerState.Role.REFUSING, why))
                     .orElse(Word.BUSY);
         }
+    }
+
+    private static Set<RaftPeerId> heard(RoleInfoProto role) {
+        return Stream.concat(
+                        role.getLeaderInfo().getFollowerInfoList().stream(),
+                        Stream.of(role.getFollowerInfo().getLeaderInfo()))
+                .filter(rpc -> !rpc.getId().getId().isEmpty())
+                .filter(rpc -> rpc.getLastRpcElapsedTimeMs() < HEARD_MILLIS)
+                .map(rpc -> RaftPeerId.valueOf(rpc.getId().getId()))
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /**

@@ -1,18 +1,23 @@
 package io.ashlar.metadata.raft;
 
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * One file of a Raft log, as Ratis writes it: a header; of each entry its length as a varint, the
@@ -236,6 +241,29 @@ final class LogFile {
         int body = body(bytes, at);
         return LogEntryProto.parseFrom(
                 ByteBuffer.wrap(bytes, body, next(bytes, at) - Integer.BYTES - body));
+    }
+
+    /** The whole entries. */
+    List<LogEntryProto> entries() throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        for (int at = SegmentedRaftLogFormat.getHeaderLength(); at < end; at = next(bytes, at)) {
+            entries.add(entry(at));
+        }
+        return entries;
+    }
+
+    /** A file with these entries. */
+    static byte[] bytesOf(List<LogEntryProto> entries) throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        byte[] header = new byte[SegmentedRaftLogFormat.getHeaderLength()];
+        SegmentedRaftLogFormat.getHeaderBytebuffer().get(header);
+        file.write(header);
+        for (LogEntryProto entry : entries) {
+            CRC32C sum = new CRC32C();
+            entry.writeDelimitedTo(new CheckedOutputStream(file, sum));
+            file.write(ByteBuffer.allocate(Integer.BYTES).putInt((int) sum.getValue()).array());
+        }
+        return file.toByteArray();
     }
 
     /** The header and the whole entries. */

@@ -2,6 +2,11 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The log of a peer that does not run. Ratis can only refuse a damaged file or drop all from the
@@ -154,7 +156,8 @@ final class LogFiles {
         disk.sync(directory);
     }
 
-    private List<LogFile.Name> names() throws IOException {
+    /** The files, oldest first. */
+    List<LogFile.Name> names() throws IOException {
         if (Files.notExists(directory)) {
             return List.of(); // it died before its first entry
         }

@@ -30,18 +30,24 @@ public final class MetadataPeer implements AutoCloseable {
     private final LeaderDuties duties;
     private final RaftServer server;
     private final Optional<Admission> admission;
+    private final ElectionGuard guard;
+    private final PeerWatch watch;
 
     private MetadataPeer(
             PeerConfig config,
             PeerDirectory directory,
             LeaderDuties duties,
             RaftServer server,
-            Optional<Admission> admission) {
+            Optional<Admission> admission,
+            ElectionGuard guard,
+            PeerWatch watch) {
         this.config = config;
         this.directory = directory;
         this.duties = duties;
         this.server = server;
         this.admission = admission;
+        this.guard = guard;
+        this.watch = watch;
     }
 
     /**
@@ -70,7 +76,6 @@ public final class MetadataPeer implements AutoCloseable {
         checkAddress(config.self().address());
         PeerDirectory directory = PeerDirectory.open(config);
         LeaderDuties duties = new LeaderDuties(config, halt);
-        ElectionGuard guard = new ElectionGuard(duties.lease());
         CatalogStateMachine machine =
                 new CatalogStateMachine(config.directory(), duties, halt, disk);
         try {
@@ -78,6 +83,9 @@ public final class MetadataPeer implements AutoCloseable {
                 new LogFiles(PeerDirectory.log(config.directory()), disk)
                         .check(directory.mayBeTorn());
             }
+            KnownCommits commits = new KnownCommits(config.directory());
+            ElectionGuard guard =
+                    new ElectionGuard(duties.lease(), new RolledBackPeers(config.id(), commits));
             RaftServer server = build(config, directory, machine, duties, guard);
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
@@ -87,12 +95,14 @@ public final class MetadataPeer implements AutoCloseable {
                         RatisTimers.stopPollingCommits(server);
                         duties.start(guard.around(server), machine.tables());
                     };
-            if (!directory.wasEmpty()) {
+            Optional<Admission> admission = Optional.empty();
+            if (directory.wasEmpty()) {
+                admission = Optional.of(new Admission(config, directory, server, halt, begin));
+            } else {
                 begin.run();
-                return new MetadataPeer(config, directory, duties, server, Optional.empty());
             }
-            Admission admission = new Admission(config, directory, server, halt, begin);
-            return new MetadataPeer(config, directory, duties, server, Optional.of(admission));
+            PeerWatch watch = new PeerWatch(config, server, commits, guard::isReached, halt);
+            return new MetadataPeer(config, directory, duties, server, admission, guard, watch);
         } catch (IOException | RuntimeException e) {
             duties.close();
             machine.close(); // Ratis leaves it open if the log cannot be read
@@ -175,6 +185,11 @@ public final class MetadataPeer implements AutoCloseable {
         return admission.map(Admission::isOver).orElse(true);
     }
 
+    /** For tests that take part in its elections. */
+    ElectionGuard guard() {
+        return guard;
+    }
+
     /** For tests that close it behind the peer's back. */
     RaftServer server() {
         return server;
@@ -184,6 +199,7 @@ public final class MetadataPeer implements AutoCloseable {
     @Override
     public void close() {
         admission.ifPresent(Admission::close);
+        watch.close();
         duties.close();
         try {
             server.close();

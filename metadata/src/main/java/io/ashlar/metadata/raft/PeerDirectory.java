@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.file.UnusableDirectory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -29,7 +30,7 @@ final class PeerDirectory implements AutoCloseable {
 
     private static final String FORMAT = "ashlar metadata peer, format 1";
     private static final Pattern TEXT = Pattern.compile(FORMAT + "\nid (.+)\npeers (.+)\n");
-    private static final String PEER = "peer";
+    static final String PEER = "peer";
     private static final String NEW = "new";
     private static final String RUNNING = "running";
 
@@ -77,8 +78,10 @@ final class PeerDirectory implements AutoCloseable {
             }
             FileChannel lock = lock(directory);
             try {
+                new StagedFiles(directory, Disk.REAL).recover();
+                boolean torn = Files.exists(directory.resolve(RUNNING));
                 return new PeerDirectory(
-                        directory, lock, owner(directory).orElseThrow(), false, false);
+                        directory, lock, owner(directory).orElseThrow(), false, torn);
             } catch (StorageException | IOException e) {
                 lock.close();
                 throw e;
@@ -114,18 +117,16 @@ final class PeerDirectory implements AutoCloseable {
 
     private static PeerDirectory open(Path directory, FileChannel lock, PeerConfig config)
             throws IOException {
+        new StagedFiles(directory, Disk.REAL).recover();
         Optional<PeerConfig> owner = owner(directory);
         if (owner.isPresent() && !owner.get().self().equals(config.self())) {
-            throw new StorageException(
-                    ErrorCode.WRONG_CLUSTER,
-                    "directory %s belongs to metadata peer %s, not to %s: give each peer its own directory, and an empty one to a peer whose address changes"
-                            .formatted(directory, owner.get().self(), config.self()));
+            throw new StorageException(ErrorCode.WRONG_CLUSTER, refusal(owner.get(), config));
         }
         boolean empty = Files.exists(directory.resolve(NEW)) || !Files.isDirectory(log(directory));
         if (empty) {
             // 1. nothing here counts, 2. what an earlier attempt left is gone, 3. it is ours.
             DurableFile.replace(directory.resolve(NEW), "");
-            for (String left : List.of("raft", "tables")) {
+            for (String left : List.of("raft", "tables", KnownCommits.FILE)) {
                 FileTree.delete(directory.resolve(left));
             }
             DurableFile.replace(directory.resolve(PEER), text(config));
@@ -135,12 +136,23 @@ final class PeerDirectory implements AutoCloseable {
                 directory, lock, empty ? config : owner.orElse(config), empty, torn);
     }
 
+    private static String refusal(PeerConfig owner, PeerConfig config) {
+        String advice =
+                owner.id().equals(config.id())
+                        ? "if the group has new addresses, stop all peers and run 'ashlar metadata readdress --dir %s --peers %s' for each one's directory. If only this peer moves, or this machine is a clone, give it an empty directory while a majority runs"
+                                .formatted(config.directory(), PeerAddress.format(config.peers()))
+                        : "give each peer its own directory";
+        return "directory %s belongs to metadata peer %s, not to %s: %s. Never empty the directories of all peers: they would form a new cluster without volumes"
+                .formatted(config.directory(), owner.self(), config.self(), advice);
+    }
+
     /** Where Ratis keeps log, term and vote. */
     static Path log(Path directory) {
         return directory.resolve("raft").resolve(Group.ID.getUuid().toString());
     }
 
-    private static String text(PeerConfig config) {
+    /** The content of the file {@code peer}. */
+    static String text(PeerConfig config) {
         return "%s\nid %s\npeers %s\n"
                 .formatted(FORMAT, config.id(), PeerAddress.format(config.peers()));
     }

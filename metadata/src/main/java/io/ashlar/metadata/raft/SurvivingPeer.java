@@ -4,19 +4,25 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import java.io.File;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
+import io.ashlar.common.file.DurableFile;
+
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AtomicFileOutputStream;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The directory of a stopped peer whose group has lost its majority for ever. By its log the peer
@@ -24,6 +30,12 @@ import org.apache.ratis.util.AtomicFileOutputStream;
  * can come.
  */
 public final class SurvivingPeer implements AutoCloseable {
+
+    /** Ratis' file with the newest configuration that was applied. */
+    static final String CONFIGURATION = "raft-meta.conf";
+
+    /** Ratis' file with the term and the vote. */
+    static final String TERM_AND_VOTE = "raft-meta";
 
     private final PeerDirectory directory;
     private final Path log;
@@ -90,11 +102,29 @@ public final class SurvivingPeer implements AutoCloseable {
     public void goOnAlone() {
         try {
             new LogFiles(log, Disk.REAL).cut();
+            // The other peers may have committed what is given up here.
+            DurableFile.replace(directory.owner().directory().resolve(KnownCommits.FILE), "");
+            elect(log, Generation.termAfter(Math.max(term(), end.getTerm())), address());
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot cut the log in " + log + ": " + Reason.of(e), e);
         }
         alone(log, end, address());
+    }
+
+    private long term() throws IOException {
+        Path file = log.resolve("current").resolve(TERM_AND_VOTE);
+        Matcher term =
+                Pattern.compile("(?m)^term=(\\d{1,18})$")
+                        .matcher(Files.exists(file) ? Files.readString(file) : "");
+        return term.find() ? Long.parseLong(term.group(1)) : 0;
+    }
+
+    /** As if the peer had voted for itself in that term, and won. */
+    static void elect(Path log, long term, HostPort address) throws IOException {
+        DurableFile.replace(
+                log.resolve("current").resolve(TERM_AND_VOTE),
+                "term=" + term + "\nvotedFor=" + Group.peerId(address) + "\n");
     }
 
     /** Makes a peer, whose log ends there, the only one of its group. */
@@ -110,7 +140,7 @@ public final class SurvivingPeer implements AutoCloseable {
                                 RaftConfigurationProto.newBuilder()
                                         .addPeers(self.getRaftPeerProto()))
                         .build();
-        File file = log.resolve("current").resolve("raft-meta.conf").toFile();
+        File file = log.resolve("current").resolve(CONFIGURATION).toFile();
         try (OutputStream out = new AtomicFileOutputStream(file)) {
             entry.writeTo(out);
         } catch (IOException e) {

@@ -1,8 +1,10 @@
 package io.ashlar.metadata.raft;
 
-import java.util.List;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+
+import java.util.List;
+import java.util.Set;
 
 /** What a metadata peer says of the group. */
 sealed interface Word {
@@ -32,8 +34,16 @@ sealed interface Word {
      * @param leads whether it leads
      * @param peers the group by that log
      * @param log how far that goes
+     * @param hears its followers, or its leader, as far as it has heard from them in the last
+     *     second
      */
-    record Member(RaftPeerId id, boolean leads, List<RaftPeer> peers, Reach log) implements Word {}
+    record Member(
+            RaftPeerId id, boolean leads, List<RaftPeer> peers, Reach log, Set<RaftPeerId> hears)
+            implements Word {
+        Member(RaftPeerId id, boolean leads, List<RaftPeer> peers, Reach log) {
+            this(id, leads, peers, log, Set.of());
+        }
+    }
 
     /**
      * How far a log goes.

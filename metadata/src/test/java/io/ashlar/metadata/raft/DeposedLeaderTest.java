@@ -86,8 +86,8 @@ class DeposedLeaderTest {
     @Test
     void aReplyCountsFromWhenItsRequestWasSentAndNotIfItRejectsTheLeader() {
         FollowerReplies replies = new FollowerReplies();
-        replies.sending(request(1), 100);
-        replies.sending(request(2), 200);
+        replies.sending(request(1), 0, 100);
+        replies.sending(request(2), 0, 200);
 
         replies.received(reply(1, AppendResult.SUCCESS));
         replies.received(reply(2, AppendResult.NOT_LEADER));

@@ -3,6 +3,11 @@ package io.ashlar.metadata.raft;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
+
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -24,8 +29,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Three metadata peers in this process, on free ports. */
 final class TestGroup implements AutoCloseable {
@@ -137,6 +140,36 @@ final class TestGroup implements AutoCloseable {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Copies a stopped peer's directory, as the snapshot of a virtual machine does. */
+    void saveImage(String id) {
+        copy(directory.resolve(id), directory.resolve(id + "-image"));
+    }
+
+    /** Puts a stopped peer's directory back to its image. */
+    void restoreImage(String id) {
+        erase(id);
+        copy(directory.resolve(id + "-image"), directory.resolve(id));
+    }
+
+    static void copy(Path from, Path to) {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Raft's view of a running peer. */
+    RaftServer.Division division(String id) {
+        try {
+            return peer(id).server().getDivision(Group.ID);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

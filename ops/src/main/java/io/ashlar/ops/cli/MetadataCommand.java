@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.raft.AddressChange;
 import io.ashlar.metadata.raft.Membership;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.PeerConfig;
@@ -19,15 +20,18 @@ import io.ashlar.ops.report.LeadReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.report.SurvivorReport;
 import io.ashlar.ops.tables.TableText;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
+
 import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /** {@code ashlar metadata}: the daemon of one metadata peer, and changes of the group. */
 @Command(
@@ -182,6 +186,39 @@ final class MetadataCommand implements Runnable {
                             accept));
         }
         return accept ? 0 : 1;
+    }
+
+    @Command(
+            name = "readdress",
+            description = {
+                "Gives the group new addresses, in the directory of a stopped peer.",
+                "Run it for every peer before you start any. It keeps the log and the tables."
+            })
+    void readdress(
+            @Option(
+                            names = "--dir",
+                            required = true,
+                            paramLabel = "DIR",
+                            description = "The directory of the peer.")
+                    Path stopped,
+            @Option(
+                            names = "--peers",
+                            required = true,
+                            paramLabel = "ID@HOST:PORT,...",
+                            description = "The whole group, with the new addresses.")
+                    PeerList group,
+            @Option(
+                            names = "--from",
+                            paramLabel = "ID@HOST:PORT,...",
+                            description =
+                                    "The same with the old addresses (the list in the directory).")
+                    Optional<PeerList> old) {
+        PeerAddress moved =
+                AddressChange.apply(
+                        stopped,
+                        PeerAddress.parseList(group.text()),
+                        old.map(list -> PeerAddress.parseList(list.text())));
+        session.print(new DoneReport("readdressed", moved.toString()));
     }
 
     @Command(
