@@ -6,6 +6,7 @@ import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -32,10 +33,17 @@ final class AnyPeer implements RaftClientRpc {
     private final RaftClientRpc way;
     private final Map<RaftPeerId, RaftPeer> heardOf = new ConcurrentHashMap<>();
     private final Runnable sending;
+    private final Optional<SeenTables> seen;
     private volatile boolean closed;
 
     /** Calls {@code sending} before each attempt. */
-    AnyPeer(ClientId client, RaftProperties properties, Optional<TlsFiles> tls, Runnable sending) {
+    AnyPeer(
+            ClientId client,
+            RaftProperties properties,
+            Optional<TlsFiles> tls,
+            Runnable sending,
+            Optional<SeenTables> seen) {
+        this.seen = seen;
         this.sending = sending;
         this.way = new GrpcFactory(Settings.parameters(tls)).newRaftClientRpc(client, properties);
     }
@@ -47,13 +55,34 @@ final class AnyPeer implements RaftClientRpc {
         }
         sending.run();
         try {
-            RaftClientReply reply = way.sendRequest(request);
+            RaftClientReply reply =
+                    seen.isPresent() ? send(request, seen.get()) : way.sendRequest(request);
             Optional<NotLeaderException> elsewhere =
                     Optional.ofNullable(reply).map(RaftClientReply::getNotLeaderException);
             return elsewhere.isPresent() ? withAll(request, elsewhere.get()) : reply;
         } catch (GroupMismatchException e) {
             throw new IOException(request.getServerId() + " is not in the group yet", e);
         }
+    }
+
+    private RaftClientReply send(RaftClientRequest request, SeenTables tables) throws IOException {
+        RaftClientReply reply =
+                way.sendRequest(
+                        RaftClientRequest.newBuilder()
+                                .setClientId(request.getClientId())
+                                .setServerId(request.getServerId())
+                                .setGroupId(request.getRaftGroupId())
+                                .setCallId(request.getCallId())
+                                .setRepliedCallIds(request.getRepliedCallIds())
+                                .setType(request.getType())
+                                .setMessage(
+                                        Message.valueOf(
+                                                tables.attachTo(request.getMessage().getContent())))
+                                .build());
+        if (reply != null && reply.isSuccess()) {
+            tables.accept(reply.getMessage().getContent());
+        }
+        return reply;
     }
 
     private RaftClientReply withAll(RaftClientRequest request, NotLeaderException told) {

@@ -55,9 +55,12 @@ public final class CarefulRpc implements RpcType {
 
             @Override
             public GrpcServices newRaftServerRpc(RaftServer server) {
-                GrpcServices transport =
-                        super.newRaftServerRpc(
-                                SyncedAnswers.of(guard.map(g -> g.around(server)).orElse(server)));
+                RaftServer guarded = guard.map(g -> g.around(server)).orElse(server);
+                RaftServer checked =
+                        RollbackCheck.in(parameters)
+                                .map(check -> check.around(guarded))
+                                .orElse(guarded);
+                GrpcServices transport = super.newRaftServerRpc(SyncedAnswers.of(checked));
                 return guard.map(g -> g.around(transport, server)).orElse(transport);
             }
         };

@@ -9,6 +9,14 @@ import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.model.Holder;
+
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.util.MemoizedSupplier;
+import org.apache.ratis.util.Timestamp;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -16,12 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.grpc.GrpcUtil;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.util.MemoizedSupplier;
-import org.apache.ratis.util.Timestamp;
 
 /**
  * The short way of a server's heartbeats: a {@link ReadStream} to the peer that answered the last
@@ -46,6 +48,7 @@ final class Heartbeats implements AutoCloseable {
     private final Duration patience;
     private final Calm calm;
     private final BooleanSupplier cutOff;
+    private final Optional<SeenTables> seen;
     private final AtomicReference<Optional<Runnable>> resting =
             new AtomicReference<>(Optional.empty());
     private Optional<ReadStream> unused = Optional.empty();
@@ -63,7 +66,12 @@ final class Heartbeats implements AutoCloseable {
      *     still stands must not keep it alive
      */
     Heartbeats(
-            Optional<TlsFiles> files, Duration patience, Duration awake, BooleanSupplier cutOff) {
+            Optional<TlsFiles> files,
+            Duration patience,
+            Duration awake,
+            BooleanSupplier cutOff,
+            Optional<SeenTables> seen) {
+        this.seen = seen;
         this.calm = new Calm(awake, System.nanoTime());
         this.cutOff = cutOff;
         this.tls =
@@ -123,12 +131,14 @@ final class Heartbeats implements AutoCloseable {
     }
 
     private Optional<Answer> send(ReadStream stream, Query.Heartbeat heartbeat) {
-        ByteString question =
+        ByteString plain =
                 UnsafeByteOperations.unsafeWrap(QueryCodec.toBytes(new Ask.Of(heartbeat)));
+        ByteString question = seen.map(tables -> tables.attachTo(plain)).orElse(plain);
         Optional<ByteString> reply = Optional.empty();
         Optional<Answer> heard = Optional.empty();
         try {
             reply = stream.ask(question, patience);
+            reply.ifPresent(bytes -> seen.ifPresent(tables -> tables.accept(bytes)));
             heard = reply.flatMap(Heartbeats::answer);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

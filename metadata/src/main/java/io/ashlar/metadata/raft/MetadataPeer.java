@@ -137,11 +137,14 @@ public final class MetadataPeer implements AutoCloseable {
             throws IOException {
         OwnService service = new OwnService(duties.streams());
         Parameters parameters = duties.pulses().into(Settings.parameters(config.tls()));
+        RollbackCheck check =
+                new RollbackCheck(
+                        duties.lease(), () -> machine.tables().read(view -> view.cluster().id()));
         RaftServer.Builder builder =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))
                         .setProperties(Settings.peer(config))
-                        .setParameters(service.offeredWith(guard.into(parameters)))
+                        .setParameters(service.offeredWith(check.into(guard.into(parameters))))
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {

@@ -25,7 +25,10 @@ final class OwnService implements ServerCallExecutorSupplier {
     Parameters offeredWith(Parameters parameters) {
         ServerServiceDefinition service =
                 ServerServiceDefinition.builder(ByteStreams.SERVICE)
-                        .addMethod(ByteStreams.READ, new StreamedReads(streams, this::server))
+                        .addMethod(
+                                ByteStreams.READ,
+                                new StreamedReads(
+                                        streams, this::server, RollbackCheck.in(parameters)))
                         .addMethod(ByteStreams.APPEND, new StreamedHeartbeats(this::server))
                         .build();
         GrpcConfigKeys.Server.setServicesCustomizer(

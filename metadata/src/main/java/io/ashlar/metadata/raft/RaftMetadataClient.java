@@ -30,6 +30,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -61,6 +62,7 @@ public final class RaftMetadataClient implements MetadataClient {
     private final List<HostPort> peers;
     private final CallLimit limit;
     private final RequestGate gate;
+    private final Optional<SeenTables> seen;
     private final AnyPeer anyPeer;
     private final RaftClient client;
     private final Heartbeats heartbeats;
@@ -80,14 +82,25 @@ public final class RaftMetadataClient implements MetadataClient {
      * @param tls needed if the group talks over TLS
      */
     public RaftMetadataClient(List<HostPort> peers, Duration limit, Optional<TlsFiles> tls) {
+        this(peers, limit, tls, Optional.empty());
+    }
+
+    private RaftMetadataClient(
+            List<HostPort> peers,
+            Duration limit,
+            Optional<TlsFiles> tls,
+            Optional<SeenTables> seen) {
+        this.seen = seen;
         this.peers = List.copyOf(peers);
         this.limit = new CallLimit(limit);
         this.gate = new RequestGate(this.limit);
         ClientId id = ClientId.randomId();
         this.anyPeer =
-                new AnyPeer(id, Settings.client(), tls, () -> requests.ifPresent(Meter::mark));
+                new AnyPeer(
+                        id, Settings.client(), tls, () -> requests.ifPresent(Meter::mark), seen);
         this.heartbeats =
-                new Heartbeats(tls, Heartbeats.PATIENCE, Calm.BEFORE_REST, this.limit::isSilent);
+                new Heartbeats(
+                        tls, Heartbeats.PATIENCE, Calm.BEFORE_REST, this.limit::isSilent, seen);
         this.client =
                 RaftClient.newBuilder()
                         .setClientId(id)
@@ -96,6 +109,19 @@ public final class RaftMetadataClient implements MetadataClient {
                         .setRaftGroup(Group.of(peers))
                         .setRetryPolicy(gate)
                         .build();
+    }
+
+    /**
+     * The client of a storage server. It remembers in the server's directory how far the tables
+     * have come. Calls to a group with older tables fail with {@code UNAVAILABLE} and have no
+     * effect.
+     *
+     * @throws StorageException {@code IO} if that record cannot be read
+     */
+    public static RaftMetadataClient ofServer(
+            List<HostPort> peers, Optional<TlsFiles> tls, Path directory) {
+        return new RaftMetadataClient(
+                peers, DEFAULT_LIMIT, tls, Optional.of(new SeenTables(directory)));
     }
 
     /**
@@ -302,6 +328,7 @@ public final class RaftMetadataClient implements MetadataClient {
             throw new UncheckedIOException(e);
         } finally {
             gate.close();
+            seen.ifPresent(SeenTables::close);
         }
     }
 }

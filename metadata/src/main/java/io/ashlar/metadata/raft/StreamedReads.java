@@ -1,10 +1,7 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.metadata.model.Holder;
-import java.io.IOException;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -18,6 +15,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
 /**
  * A peer's end of {@link ReadStream}s: hands each question to Ratis as a linearizable read, and
  * sends the answer back. Whatever goes wrong ends the stream; the client then asks the usual way.
@@ -26,8 +28,11 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
     private final ClientId self = ClientId.randomId();
     private final ServerStreams streams;
     private final Supplier<RaftServer> server;
+    private final Optional<RollbackCheck> check;
 
-    StreamedReads(ServerStreams streams, Supplier<RaftServer> server) {
+    StreamedReads(
+            ServerStreams streams, Supplier<RaftServer> server, Optional<RollbackCheck> check) {
+        this.check = check;
         this.streams = streams;
         this.server = server;
     }
@@ -112,14 +117,17 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
                     peer.getDivision(Group.ID) instanceof RaftClientAsynchronousProtocol division
                             ? division
                             : peer;
-            return reader.submitClientRequestAsync(
+            RaftClientRequest request =
                     RaftClientRequest.newBuilder()
                             .setClientId(self)
                             .setServerId(peer.getId())
                             .setGroupId(Group.ID)
                             .setMessage(Message.valueOf(question))
                             .setType(RaftClientRequest.readRequestType())
-                            .build());
+                            .build();
+            return check.isPresent()
+                    ? check.get().submit(peer, reader, request)
+                    : reader.submitClientRequestAsync(request);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

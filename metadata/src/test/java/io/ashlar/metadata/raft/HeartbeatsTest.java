@@ -2,6 +2,7 @@ package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
+
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +15,11 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerState;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,9 +35,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Heartbeats on a stream: who answers them, and when they have to go the usual way. */
 @Timeout(120)
@@ -43,7 +46,8 @@ final class HeartbeatsTest {
     @TempDir private Path directory;
 
     private static Heartbeats to(Object address, Optional<TlsFiles> tls, Duration patience) {
-        Heartbeats heartbeats = new Heartbeats(tls, patience, Calm.BEFORE_REST, () -> false);
+        Heartbeats heartbeats =
+                new Heartbeats(tls, patience, Calm.BEFORE_REST, () -> false, Optional.empty());
         heartbeats.answeredBy(address.toString(), BEAT);
         return heartbeats;
     }
@@ -81,7 +85,8 @@ final class HeartbeatsTest {
     void aRestingServerIsWokenByAChangeAndByTheEndOfItsLeader() throws Exception {
         Semaphore woken = new Semaphore(0);
         try (Heartbeats heartbeats =
-                new Heartbeats(Optional.empty(), LONG, Duration.ZERO, () -> false)) {
+                new Heartbeats(
+                        Optional.empty(), LONG, Duration.ZERO, () -> false, Optional.empty())) {
             try (MetadataPeer peer = alone(Optional.empty());
                     RaftMetadataClient client =
                             new RaftMetadataClient(List.of(peer.address()), LONG)) {
@@ -124,7 +129,12 @@ final class HeartbeatsTest {
         try (MetadataPeer peer = alone(Optional.empty());
                 RaftMetadataClient client = new RaftMetadataClient(List.of(peer.address()), LONG);
                 Heartbeats heartbeats =
-                        new Heartbeats(Optional.empty(), LONG, Duration.ZERO, counting)) {
+                        new Heartbeats(
+                                Optional.empty(),
+                                LONG,
+                                Duration.ZERO,
+                                counting,
+                                Optional.empty())) {
             TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
             heartbeats.answeredBy(peer.address().toString(), BEAT);
             TestGroup.await(() -> { // for two terms; news of the registration may wake it before
@@ -154,7 +164,12 @@ final class HeartbeatsTest {
     void aServerWithANewStreamDoesNotRest() {
         try (MetadataPeer peer = alone(Optional.empty());
                 Heartbeats heartbeats =
-                        new Heartbeats(Optional.empty(), LONG, Duration.ofHours(1), () -> false)) {
+                        new Heartbeats(
+                                Optional.empty(),
+                                LONG,
+                                Duration.ofHours(1),
+                                () -> false,
+                                Optional.empty())) {
             heartbeats.answeredBy(peer.address().toString(), BEAT);
             assertTrue(heartbeats.send(BEAT).isPresent());
             assertEquals(Duration.ZERO, heartbeats.rest(PROCESS, () -> {}));

@@ -41,8 +41,7 @@ public final class ServerProcess implements AutoCloseable {
         Metrics metrics = new Metrics();
         SharedRegistries.into(metrics); // before its client is made
         MetadataClient client =
-                new RaftMetadataClient(
-                        group, RaftMetadataClient.DEFAULT_LIMIT, config.security().tls());
+                RaftMetadataClient.ofServer(group, config.security().tls(), config.directory());
         try {
             if (client instanceof RaftMetadataClient raft) {
                 raft.countIn(metrics);

@@ -1,0 +1,40 @@
+package io.ashlar.metadata.codec;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.api.Query;
+
+import org.junit.jupiter.api.Test;
+
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+class MarkCodecTest {
+
+    private static final MarkCodec.Trailer TRAILER =
+            new MarkCodec.Trailer(
+                    List.of(new LogMark(new ClusterId(new UUID(1, 2)), 3, 4, 5)), Optional.of("x"));
+
+    private static final String GOLDEN =
+            "c23e220a1d0a12090100000000000000110200000000000000100318042505000000120178";
+
+    @Test
+    void hasItsGoldenBytes() {
+        assertEquals(GOLDEN, HexFormat.of().formatHex(MarkCodec.toBytes(TRAILER)));
+    }
+
+    @Test
+    void leavesTheMessageBeforeItAsItIs() {
+        List<Ask> asks = List.of(new Ask.Of(new Query.ListServers()));
+        byte[] plain = BatchCodec.ofAsks(asks);
+        byte[] both = HexFormat.of().parseHex(HexFormat.of().formatHex(plain) + GOLDEN);
+
+        assertEquals(asks, BatchCodec.asks(ByteBuffer.wrap(both)));
+        assertEquals(Optional.of(TRAILER), MarkCodec.fromBytes(ByteBuffer.wrap(both)));
+        assertEquals(Optional.empty(), MarkCodec.fromBytes(ByteBuffer.wrap(plain)));
+    }
+}
