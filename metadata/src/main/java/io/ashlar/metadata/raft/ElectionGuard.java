@@ -42,6 +42,7 @@ final class ElectionGuard {
     private volatile long lastAppend = System.nanoTime();
 
     private volatile boolean reached;
+    private volatile boolean checkedSelf;
 
     ElectionGuard(ReadLease lease, RolledBackPeers rolledBack) {
         this.lease = lease;
@@ -133,10 +134,12 @@ final class ElectionGuard {
 
     private void append(RaftServer server, AppendEntriesRequestProto request) throws IOException {
         lastAppend = System.nanoTime();
-        if (!reached) {
-            reached = true;
-            if (server.getGroupIds().iterator().hasNext()) {
-                rolledBack.checkSelf(server.getDivision(Group.ID), request);
+        reached = true;
+        if (!checkedSelf && server.getGroupIds().iterator().hasNext()) {
+            Division division = server.getDivision(Group.ID);
+            if (division.getInfo().getLifeCycleState().isRunning()) {
+                checkedSelf = true;
+                rolledBack.checkSelf(division, request);
             }
         }
     }

@@ -57,6 +57,9 @@ final class KnownCommits {
 
     /** Takes over what Ratis has in memory, and forgets peers that have left the group. */
     synchronized void update(Division division) {
+        if (!division.getInfo().getLifeCycleState().isRunning()) {
+            return; // its log may not be open
+        }
         for (CommitInfoProto info : division.getCommitInfos()) {
             RaftPeerId peer = RaftPeerId.valueOf(info.getServer().getId());
             if (!peer.equals(division.getId()) && info.getCommitIndex() >= 0) {
