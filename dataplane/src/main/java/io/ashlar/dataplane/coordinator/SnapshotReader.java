@@ -21,6 +21,9 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +36,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one snapshot from whichever mirrors have it. It needs no lease and no coordinator, for what
@@ -92,6 +94,7 @@ public final class SnapshotReader implements BlockSource {
         private final Set<MirrorId> bad = new HashSet<>();
         private final Set<MirrorId> lacking = new HashSet<>();
         private String why = "no server that has a mirror is reached";
+        private boolean over;
         private long last;
         private long sentAt;
         private @Nullable MirrorId at;
@@ -117,14 +120,6 @@ public final class SnapshotReader implements BlockSource {
             return after.isPresent()
                     ? new MirrorRequest.ListSince(id, cut, after.getAsLong(), range)
                     : new MirrorRequest.SurveyAsOf(id, cut, range);
-        }
-
-        void fail(ErrorCode code, String message) {
-            if (blocks != null) {
-                blocks.failed(code, message);
-            } else if (kinds != null) {
-                kinds.failed(code, message);
-            }
         }
     }
 
@@ -232,15 +227,19 @@ public final class SnapshotReader implements BlockSource {
     }
 
     private void ask(Question question) {
+        if (question.over) {
+            return;
+        }
         ExtentRow extent = view.extents().get(question.extent);
         if (question.bad.containsAll(extent.mirrors())) {
             if (question.kinds != null && snapshot.origin().isEmpty()) {
                 byte[] data = new byte[question.range.count()];
                 Arrays.fill(data, PageImage.DATA);
+                end(question);
                 question.kinds.done(data); // reads say what is lost
                 return;
             }
-            question.fail(ErrorCode.CORRUPT, "snapshot " + name() + ": " + question.why);
+            fail(question, ErrorCode.CORRUPT, "snapshot " + name() + ": " + question.why);
             return;
         }
         Optional<LocationRow> source =
@@ -317,9 +316,29 @@ public final class SnapshotReader implements BlockSource {
     /** Whoever answers first: others that were asked, too, are not waited for any more. */
     private @Nullable Question answered(long id) {
         Question question = asked.get(id);
+        if (question != null) {
+            end(question);
+        }
+        return question;
+    }
+
+    private void fail(Question question, ErrorCode code, String message) {
+        if (question.over) {
+            return;
+        }
+        end(question);
+        if (question.blocks != null) {
+            question.blocks.failed(code, message);
+        } else if (question.kinds != null) {
+            question.kinds.failed(code, message);
+        }
+    }
+
+    /** Precedes every reply: what a mirror still sends for this request is discarded. */
+    private void end(Question question) {
+        question.over = true;
         asked.values().removeIf(other -> other == question);
         waiting.remove(question);
-        return question;
     }
 
     /** The mirror is not there at all: all that it was asked for is asked of others. */
@@ -378,11 +397,12 @@ public final class SnapshotReader implements BlockSource {
         waiting = new ArrayList<>();
         for (Question question : again) {
             if (gone) {
-                question.fail(ErrorCode.NOT_FOUND, "snapshot " + name() + " was deleted");
+                fail(question, ErrorCode.NOT_FOUND, "snapshot " + name() + " was deleted");
             } else if (port.now() - question.since > PATIENCE) {
                 boolean lost =
                         question.lacking.containsAll(view.extents().get(question.extent).mirrors());
-                question.fail(
+                fail(
+                        question,
                         lost ? ErrorCode.CORRUPT : ErrorCode.UNAVAILABLE,
                         "snapshot " + name() + " cannot be read: " + question.why);
             } else {

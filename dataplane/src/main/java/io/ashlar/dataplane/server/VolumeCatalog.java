@@ -24,6 +24,7 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +143,9 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     @Override
-    public void attach(String name, Reply<AttachedVolume> reply) {
+    public void attach(String name, Reply<AttachedVolume> frontEnd) {
+        Reply<AttachedVolume> reply =
+                Reply.then(volume -> frontEnd.done(new SingleReplyVolume(volume)), frontEnd);
         SnapshotName.of(name)
                 .ifPresentOrElse(
                         wanted -> snapshot(wanted, reply, (view, row) -> open(view, row, reply)),

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
+
 import java.util.function.Consumer;
 
 /**
@@ -52,15 +53,27 @@ public final class Together<T> {
     /** The same; {@code keep} puts what the part has brought into the result. */
     public <P> Reply<P> part(Consumer<P> keep) {
         return new Reply<>() {
+            private boolean over;
+
             @Override
             public void done(P got) {
+                end();
                 keep.accept(got);
                 answered();
             }
 
             @Override
             public void failed(ErrorCode why, String text) {
+                end();
                 Together.this.failed(why, text);
+            }
+
+            // A second reply would count for another part, whose result is still missing.
+            private void end() {
+                if (over) {
+                    throw new IllegalStateException("a second reply to a part of a request");
+                }
+                over = true;
             }
         };
     }

@@ -31,6 +31,10 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
+
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,8 +44,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 
 /** A snapshot is read from whichever mirror has it. */
 final class SnapshotReaderTest implements SnapshotReader.Port {
@@ -181,6 +183,31 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         read(0, 1);
         pass(Duration.ofMillis(1100));
         assertEquals(AWAY, last().mirror());
+    }
+
+    @Test
+    void aReadThatHasTimedOutIsNotAnsweredWhenTheMirrorResumes() {
+        down.addAll(List.of(server(AWAY), server(STALE)));
+        read(0, 1);
+        pass(Duration.ofSeconds(21));
+        assertEquals(ErrorCode.UNAVAILABLE, failure);
+
+        answer(new MirrorReply.Blocks(id(), Payload.zeros(1)));
+
+        assertArrayEquals(null, read);
+    }
+
+    @Test
+    void aReadOfADeletedSnapshotIsNotAnsweredAgainEither() {
+        down.addAll(List.of(server(AWAY), server(STALE)));
+        read(0, 1);
+        reader.view(Optional.empty());
+        pass(Duration.ofMillis(1100));
+        assertEquals(ErrorCode.NOT_FOUND, failure);
+
+        answer(new MirrorReply.Blocks(id(), Payload.zeros(1)));
+
+        assertArrayEquals(null, read);
     }
 
     @Test
