@@ -3,6 +3,7 @@ package io.ashlar.ops.attach;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,7 @@ public final class BulkClient implements AutoCloseable {
     private final List<String> contexts;
     private final List<HostPort> servers;
     private volatile BulkConnection connection;
+    private volatile boolean writeThrough;
     private Optional<StorageException> over = Optional.empty();
 
     private BulkClient(BulkExport export, List<String> contexts) {
@@ -115,6 +117,15 @@ public final class BulkClient implements AutoCloseable {
         return connection.bytes();
     }
 
+    /**
+     * Makes every write durable by itself (FUA), so that no flush is sent. Call it before the first
+     * write. It is for a volume with an unreported loss: a flush would fail because of writes that
+     * other clients lost, and would count as having told those clients (P5).
+     */
+    public void writeThrough() {
+        writeThrough = true;
+    }
+
     /** Reads at an offset in bytes. */
     public byte[] read(long offset, int length) {
         return ask(at -> at.read(offset, length));
@@ -122,12 +133,12 @@ public final class BulkClient implements AutoCloseable {
 
     /** Writes a part of an array. */
     public void write(long offset, byte[] data, int from, int count) {
-        tell(at -> at.write(offset, data, from, count));
+        tell(at -> at.write(offset, data, from, count, writeThrough));
     }
 
     /** Zeros a range and gives its space back. */
     public void zero(long offset, long length) {
-        tell(at -> at.zero(offset, length));
+        tell(at -> at.zero(offset, length, writeThrough));
     }
 
     /**
@@ -135,8 +146,10 @@ public final class BulkClient implements AutoCloseable {
      * (P5).
      */
     public void flush() {
-        reconnect();
-        connection.flush();
+        if (!writeThrough) {
+            reconnect();
+            connection.flush();
+        }
     }
 
     /** How a range, at most 2 GiB, begins in each context; at least one run each. */

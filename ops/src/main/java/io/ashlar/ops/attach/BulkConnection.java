@@ -5,6 +5,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.attach.BulkClient.Run;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,6 +41,7 @@ final class BulkConnection implements AutoCloseable {
     private static final short WRITE_ZEROES = 6;
     private static final short BLOCK_STATUS = 7;
 
+    private static final short FUA = 1;
     private static final int DONE = 1;
     private static final int OFFSET_DATA = 1;
     private static final int OFFSET_HOLE = 2;
@@ -133,43 +135,44 @@ final class BulkConnection implements AutoCloseable {
     /** Reads at an offset in bytes. */
     byte[] read(long offset, int length) {
         Request request = new Request(offset, new byte[length]);
-        return ask(READ, length, request, new byte[0], 0, 0).data;
+        return ask(READ, false, length, request, new byte[0], 0, 0).data;
     }
 
     /** Writes a part of an array. */
-    void write(long offset, byte[] data, int from, int count) {
-        ask(WRITE, count, new Request(offset, new byte[0]), data, from, count);
+    void write(long offset, byte[] data, int from, int count, boolean fua) {
+        ask(WRITE, fua, count, new Request(offset, new byte[0]), data, from, count);
     }
 
     /** Zeros a range and gives its space back. */
-    void zero(long offset, long length) {
+    void zero(long offset, long length, boolean fua) {
         long at = offset;
         while (at < offset + length) {
             int part = (int) Math.min(1 << 30, offset + length - at);
-            ask(WRITE_ZEROES, part, new Request(at, new byte[0]), new byte[0], 0, 0);
+            ask(WRITE_ZEROES, fua, part, new Request(at, new byte[0]), new byte[0], 0, 0);
             at += part;
         }
     }
 
     /** Makes durable what was written. */
     void flush() {
-        ask(FLUSH, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
+        ask(FLUSH, false, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
     }
 
     /** How a range, at most 2 GiB, begins in each context; at least one run each. */
     List<List<Run>> status(long offset, int length) {
         Request request = new Request(offset, new byte[0]);
-        Map<Integer, List<Run>> runs = ask(BLOCK_STATUS, length, request, new byte[0], 0, 0).runs;
+        Map<Integer, List<Run>> runs =
+                ask(BLOCK_STATUS, false, length, request, new byte[0], 0, 0).runs;
         if (!runs.keySet().containsAll(contexts)) {
             throw failed("it answers a block status without its contexts");
         }
         return contexts.stream().map(runs::get).toList();
     }
 
-    private static byte[] header(short type, long cookie, long offset, int length) {
+    private static byte[] header(short type, boolean fua, long cookie, long offset, int length) {
         return ByteBuffer.allocate(REQUEST_BYTES)
                 .putInt(REQUEST)
-                .putShort((short) 0)
+                .putShort(fua ? FUA : 0)
                 .putShort(type)
                 .putLong(cookie)
                 .putLong(offset)
@@ -177,11 +180,18 @@ final class BulkConnection implements AutoCloseable {
                 .array();
     }
 
-    private Request ask(short type, int length, Request request, byte[] data, int from, int count) {
+    private Request ask(
+            short type,
+            boolean fua,
+            int length,
+            Request request,
+            byte[] data,
+            int from,
+            int count) {
         long cookie = cookies.incrementAndGet();
         open.put(cookie, request);
         watch(request, patience.toNanos());
-        byte[] head = header(type, cookie, request.offset, length);
+        byte[] head = header(type, fua, cookie, request.offset, length);
         sending.lock();
         try {
             wire.send(data, from, count, Optional.of(head));
@@ -329,7 +339,7 @@ final class BulkConnection implements AutoCloseable {
         sending.lock();
         try {
             if (broken.isEmpty()) {
-                wire.send(header(DISCONNECT, 0, 0, 0));
+                wire.send(header(DISCONNECT, false, 0, 0, 0));
             }
         } catch (StorageException e) {
             breakOff(e); // it is gone already

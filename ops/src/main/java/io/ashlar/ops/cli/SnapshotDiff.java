@@ -6,6 +6,7 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
@@ -132,7 +133,19 @@ final class SnapshotDiff {
         List<ServerRow> servers =
                 session.ask(new Query.ListServers(), Answer.Servers.class).servers();
         Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
-        return BulkClient.attach(export(view, servers, volume, same), List.of());
+        BulkClient client = BulkClient.attach(export(view, servers, volume, same), List.of());
+        try {
+            // Only now: a loss is recorded by the takeover, which the attachment may have caused.
+            Query read = new Query.ReadVolume(view.volume().id());
+            if (session.ask(read, Answer.Volume.class).view().extents().stream()
+                    .anyMatch(ExtentRow::lossUntold)) {
+                client.writeThrough();
+            }
+            return client;
+        } catch (StorageException e) {
+            client.close();
+            throw e;
+        }
     }
 
     /** NBD knows only names, and what is deleted leaves its name to the next. */
