@@ -2,6 +2,7 @@ package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToMirror;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +49,9 @@ final class ExtentState {
 
     /** Whether mirrors may hold cuts; it stays so for the epoch. */
     private boolean snapshots;
+
+    /** Cuts that a member was found to have dropped: no resync target gets them any more. */
+    final Set<Cut> droppedCuts = new HashSet<>();
 
     /** Whether the volume is a clone that still needs its origin. */
     private boolean inherits;

@@ -54,8 +54,29 @@ final class Resync {
         }
     }
 
-    /** Blocks of a page on their way from a member. */
-    private record Fetch(int page, Part part, long since) {
+    /**
+     * Blocks of a page on their way from a member.
+     *
+     * @param check the id of the {@code ListCuts} that follows the read, while it is unanswered;
+     *     else 0
+     * @param cuts which the member has to list: the target has them
+     * @param image the blocks, if they have arrived before that list
+     */
+    private record Fetch(
+            int page,
+            Part part,
+            long since,
+            long check,
+            List<Cut> cuts,
+            Optional<PageImage> image) {
+
+        Fetch checked() {
+            return new Fetch(page, part, since, 0, cuts, image);
+        }
+
+        Fetch with(PageImage arrived) {
+            return new Fetch(page, part, since, check, cuts, Optional.of(arrived));
+        }
 
         Peer source() {
             return part.source();
@@ -99,6 +120,9 @@ final class Resync {
 
     /** The extent's snapshots, in order, as far as they are known here. */
     private final List<Cut> cuts = new ArrayList<>();
+
+    /** Whether the target has a cut that a source has dropped, so that the resync must restart. */
+    private boolean outdated;
 
     /** Reads at members, by request id. The page of each is locked. */
     private final Map<Long, Fetch> fetching = new HashMap<>();
@@ -221,7 +245,31 @@ final class Resync {
     void received(MirrorReply.Cuts reply) {
         if (step == Step.LISTING && reply.id() == listOfCuts) {
             cuts.addAll(0, reply.cuts());
+            cuts.removeAll(state.droppedCuts);
             listed();
+        }
+        for (Map.Entry<Long, Fetch> entry : List.copyOf(fetching.entrySet())) {
+            if (entry.getValue().check() == reply.id()) {
+                checked(entry.getKey(), entry.getValue(), reply.cuts());
+            }
+        }
+    }
+
+    /**
+     * A page has only the old versions that its source's cuts need. If the source has dropped a
+     * deleted snapshot meanwhile, the target must drop it too before it gets the page (H26).
+     */
+    private void checked(long id, Fetch fetch, List<Cut> atSource) {
+        Set<Cut> dropped = new HashSet<>(fetch.cuts());
+        atSource.forEach(dropped::remove);
+        if (dropped.isEmpty()) {
+            fetching.put(id, fetch.checked());
+            fetch.image().ifPresent(image -> received(new MirrorReply.Image(id, image)));
+        } else {
+            state.droppedCuts.addAll(dropped);
+            outdated = true;
+            fetching.remove(id);
+            unlock(fetch.page());
         }
     }
 
@@ -271,7 +319,7 @@ final class Resync {
     private void copyOn() {
         long now = state.now();
         boolean nothingLeft = stale.isEmpty() && putOff.isEmpty();
-        if (nothingLeft || outOfRoom() || !mayBegin(now) || !budget.any(now)) {
+        if (nothingLeft || outdated || outOfRoom() || !mayBegin(now) || !budget.any(now)) {
             return; // asked at every answer of a mirror: the pages are not looked at in vain
         }
         for (int page : stale.pages()) {
@@ -313,8 +361,15 @@ final class Resync {
             return;
         }
         long id = state.nextRequest();
-        fetching.put(id, new Fetch(page, part.get(), state.now()));
+        long check = cuts.isEmpty() ? 0 : state.nextRequest();
+        fetching.put(
+                id,
+                new Fetch(
+                        page, part.get(), state.now(), check, List.copyOf(cuts), Optional.empty()));
         state.send(part.get().source(), new MirrorRequest.ReadImage(id, page, part.get().mask()));
+        if (check != 0) {
+            state.send(part.get().source(), new MirrorRequest.ListCuts(check));
+        }
     }
 
     /** What of a page is to be copied next and from whom: the most that one member can read. */
@@ -342,6 +397,10 @@ final class Resync {
     void received(MirrorReply.Image reply) {
         Fetch fetch = fetching.remove(reply.id());
         if (fetch == null) {
+            return;
+        }
+        if (fetch.check() != 0) {
+            fetching.put(reply.id(), fetch.with(reply.image()));
             return;
         }
         if (!lastResort && !SpaceCheck.fits(target, reply.image().data().bytes().length)) {
@@ -452,8 +511,11 @@ final class Resync {
         return step == Step.COPYING && !writes.receives(target);
     }
 
-    /** Whether the target has stopped keeping up, so that nobody should wait for it. */
+    /** Whether it has to restart: the target has stopped keeping up, or has a dropped cut. */
     boolean stalled() {
+        if (outdated) {
+            return true;
+        }
         long now = state.now();
         return switch (step) {
             case PROPOSED -> false;

@@ -2,6 +2,7 @@ package io.ashlar.dataplane.journal;
 
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
+
 import java.util.List;
 
 /**
@@ -40,6 +41,23 @@ public sealed interface JournalRecord {
         /** Of an extent without snapshots. */
         public ResyncStart(Position start, BlockSet stale) {
             this(start, stale, List.of());
+        }
+
+        /**
+         * The cuts that a mirror has after this record. It does not get back one that it has passed
+         * and dropped: the old versions are gone, and the resync copies only blocks that changed
+         * later.
+         *
+         * @param last the mirror's position before
+         * @param held its cuts before
+         */
+        public List<Cut> cutsFor(Position last, List<Cut> held) {
+            return cuts.stream()
+                    .filter(cut ->
+                            held.contains(cut)
+                                    || cut.at().epoch() > last.epoch()
+                                    || cut.at().seq() > last.seq())
+                    .toList();
         }
     }
 

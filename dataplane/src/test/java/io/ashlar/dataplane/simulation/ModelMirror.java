@@ -288,7 +288,7 @@ final class ModelMirror {
         Undo undo = undo(start.start(), 0, 0);
         fromImage = false;
         stale = new BlockSet(start.stale());
-        cuts = start.cuts();
+        cuts = start.cutsFor(undo.last(), cuts);
         tail = new ArrayDeque<>();
         return undo;
     }

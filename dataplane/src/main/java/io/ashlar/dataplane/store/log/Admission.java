@@ -6,6 +6,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
+
 import java.util.Optional;
 
 /**
@@ -72,7 +73,9 @@ final class Admission {
                 switch (record) {
                     case JournalRecord.Write write -> write.change() instanceof Change.Snapshot;
                     case JournalRecord.ResyncStart start ->
-                            !mirror.past.cuts().containsAll(start.cuts());
+                            !mirror.past
+                                    .cuts()
+                                    .containsAll(start.cutsFor(mirror.last, mirror.past.cuts()));
                     case JournalRecord.CopyPage _, JournalRecord.Repair _ -> false;
                 };
         return brings ? mirror.past.cost() : 0;

@@ -6,6 +6,7 @@ import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -73,7 +74,7 @@ record Draft(LogRecord record, byte[] payload) {
     /** Says nothing of snapshots where there are none and are to be none. */
     private static Draft resync(MirrorState mirror, JournalRecord.ResyncStart start, int aside) {
         byte[] stale = StaleBody.encode(start.stale());
-        List<Cut> cuts = start.cuts();
+        List<Cut> cuts = start.cutsFor(mirror.last, mirror.past.cuts());
         boolean silent = cuts.isEmpty() && mirror.past.cuts().isEmpty();
         ByteWriter body = new ByteWriter(stale.length + cuts.size() * CutsBody.CUT_BYTES);
         body.put(ByteBuffer.wrap(stale));

@@ -8,6 +8,7 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreRequest;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -49,9 +50,9 @@ final class ModelMirror {
                 write(change, position);
             }
             case JournalRecord.ResyncStart start -> {
+                cuts = start.cutsFor(last, cuts);
                 last = start.start();
                 stale = new BlockSet(start.stale());
-                cuts = start.cuts();
             }
             case JournalRecord.CopyPage(PageImage image) -> copy(image);
             case JournalRecord.Repair(long block, long seq, var payload) -> {

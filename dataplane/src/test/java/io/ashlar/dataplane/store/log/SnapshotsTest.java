@@ -8,6 +8,7 @@ import static io.ashlar.dataplane.store.log.Samples.payload;
 import static io.ashlar.dataplane.store.log.Samples.range;
 import static io.ashlar.dataplane.store.log.Samples.write;
 import static io.ashlar.dataplane.store.log.Samples.zero;
+
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -27,16 +28,18 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a device says of snapshots, in a real directory, on its real threads. */
 class SnapshotsTest {
@@ -221,6 +224,29 @@ class SnapshotsTest {
         asker.done(M1, write(2, 9, 10, payload(9, 1)));
         reopen();
         assertEquals(1, store.recovered().getFirst().stale().size());
+    }
+
+    /** The source of the resync has not heard of the deletion yet. */
+    @Test
+    void aResyncDoesNotBringBackASnapshotWhoseOldVersionsWereDropped() {
+        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+        Cut deleted = cut(7, 2);
+        asker.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(8)));
+        asker.done(M1, write(1, 3, 10, payload(2, 1)));
+        Cut missed = new Cut(new SnapshotId(8), new Position(2, 4));
+
+        JournalRecord start =
+                new JournalRecord.ResyncStart(
+                        new Position(2, 8), new BlockSet(), List.of(deleted, missed));
+        asker.done(M1, new StoreRequest.Append(start));
+
+        for (int i = 0; i < 2; i++) {
+            assertEquals(
+                    ErrorCode.NOT_FOUND,
+                    asker.failed(M1, new StoreRequest.ReadAsOf(deleted, range(10, 1))).code());
+            assertEquals(payload(2, 1), read(missed, range(10, 1)));
+            reopen();
+        }
     }
 
     @Test

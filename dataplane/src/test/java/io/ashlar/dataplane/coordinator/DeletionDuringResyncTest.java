@@ -1,0 +1,106 @@
+package io.ashlar.dataplane.coordinator;
+
+import static io.ashlar.dataplane.coordinator.Stage.A;
+import static io.ashlar.dataplane.coordinator.Stage.B;
+import static io.ashlar.dataplane.coordinator.Stage.only;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.metadata.model.SnapshotGroup;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+
+/**
+ * A source that drops a deleted snapshot during a resync leaves its old versions out of the pages.
+ * A target that kept the snapshot would return other bytes for it.
+ */
+final class DeletionDuringResyncTest {
+
+    private static final Cut MONDAY = new Cut(new SnapshotId(4), new Position(1, 3));
+    private static final Cut TUESDAY = new Cut(new SnapshotId(5), new Position(1, 6));
+    private static final PageImage PAGE =
+            new PageImage(
+                    0,
+                    new int[] {0},
+                    new long[] {9},
+                    new byte[] {PageImage.HOLE},
+                    Payload.zeros(0));
+
+    private final Stage stage = new Stage(List.of(A), 1L << 40, 1L << 40);
+
+    @BeforeEach
+    void theVolumeHasSnapshots() {
+        stage.linkBreaks(B);
+        stage.plan(TUESDAY.snapshot(), SnapshotGroup.Stage.CUT);
+        stage.pass(0);
+        stage.taken(A);
+        stage.taken(B);
+        stage.linkReturns(B);
+        stage.pass(0);
+    }
+
+    /** Answers the lists of a resync; the cuts that the target is told to have. */
+    private List<Cut> start() {
+        BlockSet changed = new BlockSet();
+        changed.add(new BlockRange(0, 1));
+        List<MirrorRequest> atSource = stage.taken(A);
+        long atTarget = only(stage.taken(B), MirrorRequest.ListChanged.class).id();
+        stage.reply(B, new MirrorReply.Changed(atTarget, changed));
+        stage.reply(
+                A,
+                new MirrorReply.Changed(
+                        only(atSource, MirrorRequest.ListChanged.class).id(), changed));
+        listCuts(atSource, MONDAY, TUESDAY);
+        var start = only(stage.taken(B), MirrorRequest.StartResync.class);
+        stage.reply(B, new MirrorReply.Copied(start.id()));
+        return start.cuts().orElseThrow();
+    }
+
+    private void listCuts(List<MirrorRequest> requests, Cut... cuts) {
+        requests.stream()
+                .filter(MirrorRequest.ListCuts.class::isInstance)
+                .map(request -> ((MirrorRequest.ListCuts) request).id())
+                .forEach(id -> stage.reply(A, new MirrorReply.Cuts(id, List.of(cuts), 0)));
+    }
+
+    private void readPage(List<MirrorRequest> requests) {
+        stage.reply(
+                A, new MirrorReply.Image(only(requests, MirrorRequest.ReadImage.class).id(), PAGE));
+    }
+
+    @Test
+    void aPageIsCopiedWhenItsSourceStillHasEverySnapshot() {
+        assertEquals(List.of(MONDAY, TUESDAY), start());
+
+        List<MirrorRequest> fetch = stage.taken(A);
+        listCuts(fetch, MONDAY, TUESDAY);
+        readPage(fetch);
+
+        assertEquals(PAGE, only(stage.taken(B), MirrorRequest.CopyPage.class).image());
+    }
+
+    @Test
+    void otherwiseTheTargetDropsTheSnapshotFirst() {
+        start();
+
+        List<MirrorRequest> fetch = stage.taken(A);
+        readPage(fetch);
+        listCuts(fetch, TUESDAY);
+        assertEquals(List.of(), stage.taken(B));
+
+        stage.pass(50);
+        assertEquals(List.of(TUESDAY), start(), "also if a member still lists it");
+    }
+}
