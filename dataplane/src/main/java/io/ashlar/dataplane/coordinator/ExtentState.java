@@ -28,7 +28,7 @@ import java.util.Set;
  */
 final class ExtentState {
 
-    final MirrorLabel label;
+    MirrorLabel label;
     final long epoch;
     final Timing timing;
     final CoordinatorPort port;

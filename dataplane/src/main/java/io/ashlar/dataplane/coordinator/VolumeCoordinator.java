@@ -66,6 +66,7 @@ public final class VolumeCoordinator {
     private final long connsAbove;
     private final long sizeBytes;
     private final LossReport losses;
+    private final Labels labels;
     private final SnapshotTaking snapshots;
     private final List<Runnable> unconfirmed = new ArrayList<>();
     private boolean serving;
@@ -99,6 +100,7 @@ public final class VolumeCoordinator {
         this.timing = timing;
         this.probedAt = port.now();
         this.losses = new LossReport(port);
+        this.labels = new Labels(view);
         VolumeRow volume = view.volume();
         connsAbove = SessionNumber.before(volume.lease().holder());
         sizeBytes = volume.sizeBytes();
@@ -114,7 +116,8 @@ public final class VolumeCoordinator {
                             row.id(),
                             row.index(),
                             layout.blocksOf(row.index(), volume.sizeBytes()),
-                            volume.policy().key());
+                            volume.policy().key(),
+                            labels.lineage());
             List<Peer> peers = row.mirrors().stream().map(mirror -> peer(view, mirror)).toList();
             ExtentState state =
                     new ExtentState(label, epoch, row, peers, volume.policy(), timing, port);
@@ -122,6 +125,7 @@ public final class VolumeCoordinator {
                     new ExtentCoordinator(
                             state, budget, origin, layout.firstOf(row.index()), this::resign);
             extents.add(extent);
+            labels.add(state);
             byExtent.put(row.id(), extent);
             row.mirrors().forEach(mirror -> byMirror.put(mirror, extent));
         }
@@ -250,6 +254,7 @@ public final class VolumeCoordinator {
     /** Nothing is inherited any more: what was is copied, and its origin may be gone. */
     public void standsAlone() {
         extents.forEach(ExtentCoordinator::standsAlone);
+        labels.originCopied();
     }
 
     /** Covers every extent (P4, H18). */
@@ -371,6 +376,7 @@ public final class VolumeCoordinator {
             return;
         }
         snapshots.planned(view.snapshots());
+        labels.replanned(view);
         for (ExtentRow row : view.extents()) {
             ExtentCoordinator extent = byExtent.get(row.id());
             if (extent != null && !resigned) {
@@ -432,6 +438,7 @@ public final class VolumeCoordinator {
         if (serving && !resigned) {
             losses.tick(this::rows, epoch);
             snapshots.take();
+            labels.tick();
         }
     }
 

@@ -167,7 +167,9 @@ public final class Mirror {
             refuse(link, message);
             return;
         }
-        if (supersedes(asked)) {
+        if (session.is(epoch, message.conn(), link)) {
+            relabel(fence.label());
+        } else if (supersedes(asked)) {
             if (!exists() && !fence.mayCreate()) {
                 answer(
                         asked.session(),
@@ -193,6 +195,19 @@ public final class Mirror {
         Session first = waiting == null ? session : waiting.session();
         return first.epoch() == asked.epoch()
                 && !SessionNumber.sameHolder(first.conn(), asked.conn());
+    }
+
+    /** The fence of the open session is repeated to change the label. It gets no reply. */
+    private void relabel(MirrorLabel next) {
+        if (!next.equals(label)) {
+            port.submit(
+                    new StoreRequest.Create(next),
+                    answer -> {
+                        if (answer instanceof StoreAnswer.Done) {
+                            label = next;
+                        }
+                    });
+        }
     }
 
     /** Whether a fence is newer than the session and the fence that waits. */

@@ -6,20 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
-import java.util.UUID;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
 
 /** A clone begins as its snapshot, changes alone, and outlives what it came from. */
 @Timeout(120)
@@ -128,6 +134,46 @@ final class ClonesTest {
                         Answer.Rejected.class, cluster.client().ask(new Query.ReadVolume(db)));
                 assertArrayEquals(expected, client.read(0, SIZE), "alone");
             }
+        }
+    }
+
+    private static Optional<Lineage> labelled(TestCluster cluster, String server) {
+        cluster.stop(server);
+        try (DeviceInspector device = DeviceInspector.open(cluster.device(server))) {
+            return device.stored().stream()
+                    .map(StoredMirror::label)
+                    .filter(label -> label.volumeName().equals("test"))
+                    .findFirst()
+                    .orElseThrow()
+                    .lineage();
+        }
+    }
+
+    @Test
+    void aClonesLabelsLoseTheOriginInTheEpochThatCopiedIt() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("db", SIZE);
+            snapshot(cluster, "db", "monday");
+            cluster.client()
+                    .submit(
+                            new Command.CloneSnapshot(
+                                    UUID.randomUUID(),
+                                    "db",
+                                    "monday",
+                                    "test",
+                                    0,
+                                    new VolumePolicy(3, 1)));
+            try (NbdClient client = cluster.connect("server-1", "test")) {
+                client.flush();
+                cluster.client().submit(new Command.DeleteSnapshot("db", "monday"));
+                Await.until(
+                        "it is copied",
+                        120,
+                        () -> view(cluster, "test").volume().origin().isEmpty());
+            }
+            Await.until("the epoch has ended", 120, () -> cluster.holder("test").isEmpty());
+
+            assertEquals(Optional.of(Lineage.NONE), labelled(cluster, "server-1"));
         }
     }
 }

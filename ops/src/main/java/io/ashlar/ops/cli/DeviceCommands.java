@@ -22,13 +22,18 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ExportReport;
 import io.ashlar.ops.report.VerifyReport;
 import io.ashlar.ops.tables.Survey;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
+
+import org.jspecify.annotations.Nullable;
+
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** {@code ashlar device ...}: what is done at the machine that has the device. */
 @Command(
@@ -233,10 +238,21 @@ final class DeviceCommands {
                             names = "--master-key",
                             paramLabel = "FILE",
                             description = "For an encrypted volume; the image is not encrypted.")
-                    Optional<Path> masterKey) {
+                    Optional<Path> masterKey,
+            @Option(
+                            names = "--origin",
+                            paramLabel = "DIR",
+                            description =
+                                    "For a clone: another device that has the snapshot it inherits from. Repeatable.")
+                    @Nullable List<Path> origins) {
         MasterKeys keys = masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
-        try (DeviceInspector inspector = DeviceInspector.open(directory)) {
-            MirrorExport export = new MirrorExport(inspector, image, add, keys);
+        List<DeviceInspector> devices = new ArrayList<>();
+        try {
+            devices.add(DeviceInspector.open(directory));
+            if (origins != null) {
+                origins.forEach(origin -> devices.add(DeviceInspector.open(origin)));
+            }
+            MirrorExport export = new MirrorExport(devices, image, add, keys);
             ExportReport report =
                     volume.isPresent() && mirror.isEmpty()
                             ? export.volume(volume.get(), extentSize)
@@ -246,6 +262,8 @@ final class DeviceCommands {
                                     extentSize);
             session.print(report);
             return report.whole() ? ExitCode.OK : ExitCode.SOFTWARE;
+        } finally {
+            devices.forEach(DeviceInspector::close);
         }
     }
 }

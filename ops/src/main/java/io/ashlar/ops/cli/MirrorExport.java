@@ -19,6 +19,7 @@ import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.report.ExportReport;
+
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -34,14 +35,20 @@ final class MirrorExport {
     private static final ByteSize USUAL = new ByteSize(VolumePolicy.DEFAULT_EXTENT);
 
     private final DeviceInspector inspector;
+    private final InheritedExport inherited;
     private final List<StoredMirror> mirrors;
     private final Path image;
     private final boolean add;
     private final MasterKeys keys;
 
-    /** With {@code add} the image may exist already and keeps what is in it. */
-    MirrorExport(DeviceInspector inspector, Path image, boolean add, MasterKeys keys) {
-        this.inspector = inspector;
+    /**
+     * With {@code add} the image may exist already and keeps what is in it.
+     *
+     * @param devices the one to export from, then others that may have the origin of a clone
+     */
+    MirrorExport(List<DeviceInspector> devices, Path image, boolean add, MasterKeys keys) {
+        this.inspector = devices.getFirst();
+        this.inherited = new InheritedExport(devices);
         this.mirrors =
                 inspector.report().mirrors().stream()
                         .map(DeviceReport.MirrorCount::mirror)
@@ -181,7 +188,10 @@ final class MirrorExport {
                 bad.addAll(
                         inspector.export(
                                 part.mirror.id(), out, part.at, bytes, ciphers.get(i), first));
+                inherited.add(part.mirror, out, part.at, bytes, ciphers.get(i), first);
             }
+            out.force(true);
+            bad.addAll(inherited.bad());
         } catch (FileAlreadyExistsException e) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
@@ -198,12 +208,14 @@ final class MirrorExport {
                 bytes,
                 parts.stream().map(part -> part.mirror.id().value()).toList(),
                 missing,
-                behind,
-                DeviceFindings.of(bad));
+                behind || inherited.behind(),
+                DeviceFindings.of(bad),
+                inherited.missing(),
+                inherited.unknown());
     }
 
     /** Whether others may hold newer acknowledged writes, as far as this device knows. */
-    private static boolean behind(StoredMirror mirror) {
+    static boolean behind(StoredMirror mirror) {
         return mirror.standing().suspect()
                 || !mirror.stale().isEmpty()
                 || !mirror.standing().roster().inSync().contains(mirror.id());

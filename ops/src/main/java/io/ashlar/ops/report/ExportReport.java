@@ -1,6 +1,7 @@
 package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
+
 import java.util.List;
 
 /**
@@ -12,6 +13,10 @@ import java.util.List;
  * @param missingExtents places in the volume that this device has no mirror of
  * @param behind whether others may hold newer acknowledged writes, as far as the device knows
  * @param badBlocks damaged blocks: left out, zeros in the image unless something was there
+ * @param missingOrigins snapshots from which a clone inherits blocks, and which none of the given
+ *     devices has: these blocks are left out
+ * @param originUnknown whether unwritten blocks were exported as zeros although the device does not
+ *     record if the volume is a clone
  */
 public record ExportReport(
         String image,
@@ -19,12 +24,35 @@ public record ExportReport(
         List<Long> mirrors,
         List<Integer> missingExtents,
         boolean behind,
-        List<VerifyReport.Bad> badBlocks)
+        List<VerifyReport.Bad> badBlocks,
+        List<MissingOrigin> missingOrigins,
+        boolean originUnknown)
         implements Report {
+
+    /**
+     * A snapshot that is needed and was not found.
+     *
+     * @param extent the place in the volume for which it is needed
+     * @param volume the id of its volume
+     * @param snapshot its id
+     * @param blocks how many are left out
+     */
+    public record MissingOrigin(int extent, long volume, long snapshot, long blocks) {}
+
+    /** Of a volume that is no clone. */
+    public ExportReport(
+            String image,
+            long size,
+            List<Long> mirrors,
+            List<Integer> missingExtents,
+            boolean behind,
+            List<VerifyReport.Bad> badBlocks) {
+        this(image, size, mirrors, missingExtents, behind, badBlocks, List.of(), false);
+    }
 
     /** Whether the image is all of what was asked for. */
     public boolean whole() {
-        return missingExtents.isEmpty() && badBlocks.isEmpty();
+        return missingExtents.isEmpty() && badBlocks.isEmpty() && missingOrigins.isEmpty();
     }
 
     @Override
@@ -35,6 +63,19 @@ public record ExportReport(
             text.append(
                     "extents %s are not on this device: export them from others with --add\n"
                             .formatted(missingExtents));
+        }
+        for (MissingOrigin origin : missingOrigins) {
+            text.append(
+                    "extent %d inherits %d blocks from snapshot %d of volume %d, left out: name a device that has it with --origin\n"
+                            .formatted(
+                                    origin.extent(),
+                                    origin.blocks(),
+                                    origin.snapshot(),
+                                    origin.volume()));
+        }
+        if (originUnknown) {
+            text.append(
+                    "warning: an earlier version wrote the label, which does not say whether the volume is a clone; if it is, its inherited blocks are zeros in the image\n");
         }
         if (behind) {
             text.append("not in sync when it was left: another mirror may hold newer writes\n");

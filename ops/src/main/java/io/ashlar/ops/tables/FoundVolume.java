@@ -4,10 +4,12 @@ import static java.util.stream.Collectors.joining;
 
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.tables.Inventory.Found;
 import io.ashlar.ops.tables.ServerWords.CutWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -151,6 +153,14 @@ record FoundVolume(
                                                 ? doubt
                                                 : "extent %d: %s".formatted(extent.id(), doubt)))
                 .toList();
+    }
+
+    /** The latest that any label has; empty if none says whether the volume is a clone. */
+    Optional<Lineage> lineage() {
+        return extents.stream()
+                .flatMap(extent -> extent.mirrors().stream())
+                .flatMap(found -> found.mirror().lineage().stream())
+                .min(Comparator.comparingLong(Lineage::lastSnapshot));
     }
 
     /** The highest epoch that any of its mirrors has accepted. */

@@ -29,6 +29,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.tables.FoundVolume.FoundExtent;
 import io.ashlar.ops.tables.Inventory.Found;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -58,6 +59,7 @@ public final class Rebuild {
     private final Described described;
     private final Map<Long, FoundVolume> volumes = new TreeMap<>();
     private final Map<Long, String> names = new HashMap<>();
+    private final FoundOrigins origins = new FoundOrigins();
     private final List<Question> questions = new ArrayList<>();
 
     private Rebuild(List<ServerWords> servers, Answers answers) {
@@ -176,18 +178,28 @@ public final class Rebuild {
                         .min()
                         .orElse(Long.MAX_VALUE);
         Map<String, Long> owners = new HashMap<>();
+        List<FoundVolume> all =
+                new TreeMap<>(inventory.volumes())
+                        .entrySet().stream()
+                                .map(entry -> FoundVolume.of(entry.getKey(), entry.getValue()))
+                                .toList();
+        all.stream()
+                .filter(volume ->
+                        volume.flaws().isEmpty() && !answers.leftOut().contains(volume.id()))
+                .forEach(origins::add);
         // The newest first: an older one of the same name was deleted, and a device missed it.
-        for (long id : List.copyOf(new TreeMap<>(inventory.volumes()).descendingKeySet())) {
-            FoundVolume volume =
-                    FoundVolume.of(
-                            id, Optional.ofNullable(inventory.volumes().get(id)).orElseThrow());
+        for (FoundVolume volume : all.reversed()) {
+            long id = volume.id();
             List<String> reasons = new ArrayList<>(volume.flaws());
             reasons.addAll(volume.doubts());
             if (answers.missing() == Missing.SOME) {
                 reasons.add(LATER_WRITES);
             }
             reasons.addAll(described.doubts(volume));
-            if (!answers.noClones() && (id > firstSnapshot || answers.missing() == Missing.SOME)) {
+            origins.doubt(volume).ifPresent(reasons::add);
+            if (volume.lineage().isEmpty()
+                    && !answers.noClones()
+                    && (id > firstSnapshot || answers.missing() == Missing.SOME)) {
                 reasons.add(MAYBE_CLONE);
             }
             String name = volume.name();
@@ -296,15 +308,16 @@ public final class Rebuild {
         rows.add(
                 new TableRow.Volume(
                         new VolumeRow(
-                                id,
-                                Optional.ofNullable(names.get(volume.id())).orElseThrow(),
-                                volume.bytes(),
-                                volume.extentBytes(),
-                                volume.extents().stream()
-                                        .map(extent -> new ExtentId(extent.id()))
-                                        .toList(),
-                                new VolumePolicy(volume.wanted(), 1).withKey(volume.key()),
-                                new Lease(epoch, Optional.empty()))));
+                                        id,
+                                        Optional.ofNullable(names.get(volume.id())).orElseThrow(),
+                                        volume.bytes(),
+                                        volume.extentBytes(),
+                                        volume.extents().stream()
+                                                .map(extent -> new ExtentId(extent.id()))
+                                                .toList(),
+                                        new VolumePolicy(volume.wanted(), 1).withKey(volume.key()),
+                                        new Lease(epoch, Optional.empty()))
+                                .withOrigin(origins.of(volume, FoundOrigins.HEAD))));
         for (int i = 0; i < volume.extents().size(); i++) {
             add(id, i, volume.extents().get(i), epoch, rows);
         }
@@ -361,7 +374,7 @@ public final class Rebuild {
         }
     }
 
-    private static TableRow snapshot(FoundVolume volume, long id, List<Position> places) {
+    private TableRow snapshot(FoundVolume volume, long id, List<Position> places) {
         List<ExtentCut> cuts = new ArrayList<>();
         for (int i = 0; i < places.size(); i++) {
             Position at = places.get(i);
@@ -371,12 +384,14 @@ public final class Rebuild {
         }
         return new TableRow.Snapshot(
                 new SnapshotRow(
-                        new SnapshotId(id),
-                        new VolumeId(volume.id()),
-                        "snapshot-" + id,
-                        Math.min(volume.bytes(), places.size() * volume.extentBytes()),
-                        0,
-                        cuts));
+                                new SnapshotId(id),
+                                new VolumeId(volume.id()),
+                                "snapshot-" + id,
+                                Math.min(volume.bytes(), places.size() * volume.extentBytes()),
+                                0,
+                                cuts)
+                        .withOrigin(origins.of(volume, id))
+                        .withHeirs(origins.references(id)));
     }
 
     private static List<MirrorId> ids(List<Long> mirrors) {

@@ -1,7 +1,11 @@
 package io.ashlar.ops.tables;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
+
 import java.util.List;
 import java.util.UUID;
 
@@ -62,6 +66,7 @@ public record ServerWords(
      * @param history the epochs until then
      * @param key by which it is encrypted, as {@link WrappedKey#toString} writes it; empty if it is
      *     not
+     * @param lineage whether its volume is a clone: one element, or none if the label does not say
      */
     public record MirrorWords(
             long id,
@@ -79,13 +84,53 @@ public record ServerWords(
             List<Long> inSync,
             List<Position> history,
             List<CutWords> snapshots,
-            String key) {
+            String key,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Lineage> lineage) {
+
+        /** Of a mirror whose label has no lineage. */
+        public MirrorWords(
+                long id,
+                long volume,
+                String volumeName,
+                long volumeBytes,
+                long extent,
+                int index,
+                long extentBytes,
+                Position last,
+                long accepted,
+                boolean suspect,
+                long stale,
+                long setVersion,
+                List<Long> inSync,
+                List<Position> history,
+                List<CutWords> snapshots,
+                String key) {
+            this(
+                    id,
+                    volume,
+                    volumeName,
+                    volumeBytes,
+                    extent,
+                    index,
+                    extentBytes,
+                    last,
+                    accepted,
+                    suspect,
+                    stale,
+                    setVersion,
+                    inSync,
+                    history,
+                    snapshots,
+                    key,
+                    List.of());
+        }
 
         /** Copies the lists. */
         public MirrorWords {
             inSync = List.copyOf(inSync);
             history = List.copyOf(history);
             snapshots = List.copyOf(snapshots);
+            lineage = List.copyOf(lineage);
         }
 
         /** The newest epoch of which it knows that it began; 0 if it knows of none. */

@@ -2,7 +2,10 @@ package io.ashlar.ops.tables;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.crypt.WrappedKey;
@@ -18,6 +21,7 @@ import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.DeviceInspector;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +112,8 @@ public final class Survey {
                 mirror.cuts().stream()
                         .map(cut -> new ServerWords.CutWords(cut.snapshot().value(), cut.at()))
                         .toList(),
-                label.key().map(WrappedKey::toString).orElse(""));
+                label.key().map(WrappedKey::toString).orElse(""),
+                label.lineage().stream().toList());
     }
 
     /** A description in a file, and the checksum of its words: spaces between them are free. */
@@ -141,7 +146,12 @@ public final class Survey {
      */
     public static ServerWords read(Path file) {
         try {
-            Sealed sealed = JSON.readValue(Files.readAllBytes(file), Sealed.class);
+            JsonNode tree = JSON.readValue(Files.readAllBytes(file), JsonNode.class);
+            // The one optional field: it is left out, also of the checksum, where it is not known.
+            for (JsonNode mirror : tree.findParents("volumeName")) {
+                ((ObjectNode) mirror).putIfAbsent("lineage", JSON.createArrayNode());
+            }
+            Sealed sealed = JSON.treeToValue(tree, Sealed.class);
             ServerWords words = sealed.words();
             if (words.format() != ServerWords.FORMAT) {
                 throw new StorageException(

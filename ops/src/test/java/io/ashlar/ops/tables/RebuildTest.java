@@ -9,9 +9,13 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.metadata.catalog.TableCopy;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -20,13 +24,17 @@ import io.ashlar.ops.tables.Rebuild.Missing;
 import io.ashlar.ops.tables.ServerWords.CutWords;
 import io.ashlar.ops.tables.ServerWords.DeviceWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.junit.jupiter.api.Test;
 
 /** Tables from what devices say, and the questions where they do not say enough. */
 class RebuildTest {
@@ -205,6 +213,95 @@ class RebuildTest {
         Rebuild.Result result = Rebuild.of(servers(), NONE);
         assertEquals(6, result.questions().getFirst().volume());
         assertTrue(result.open());
+    }
+
+    /** Gives a volume's mirrors on one device a lineage. */
+    private void label(int device, long volume, Lineage lineage) {
+        devices.get(device)
+                .replaceAll(m ->
+                        m.volume() != volume
+                                ? m
+                                : new MirrorWords(
+                                        m.id(),
+                                        m.volume(),
+                                        m.volumeName(),
+                                        m.volumeBytes(),
+                                        m.extent(),
+                                        m.index(),
+                                        m.extentBytes(),
+                                        m.last(),
+                                        m.accepted(),
+                                        m.suspect(),
+                                        m.stale(),
+                                        m.setVersion(),
+                                        m.inSync(),
+                                        m.history(),
+                                        m.snapshots(),
+                                        m.key(),
+                                        List.of(lineage)));
+    }
+
+    /** Volume 6 is a clone of snapshot 5 of volume 4, and has the snapshots 7 and 8. */
+    private Optional<Origin> aClone(long originsSnapshot) {
+        volume(4, "www", List.of(new CutWords(originsSnapshot, new Position(2, 4))));
+        volume(
+                6,
+                "db",
+                List.of(new CutWords(7, new Position(2, 4)), new CutWords(8, new Position(2, 6))));
+        label(0, 4, Lineage.NONE);
+        label(0, 6, new Lineage(4, 5, 1, Long.MAX_VALUE));
+        return Optional.of(new Origin(new VolumeId(4), new SnapshotId(5), 1));
+    }
+
+    @Test
+    void aCloneAndItsSnapshotsComeBackWithTheirOrigin() {
+        Optional<Origin> origin = aClone(5);
+
+        MemoryTables tables = tables(Rebuild.of(servers(), NONE));
+
+        assertEquals(origin, tables.volumes().rows().getLast().origin());
+        List<SnapshotRow> snapshots = tables.snapshots().rows();
+        assertEquals(
+                List.of(Optional.empty(), origin, origin),
+                snapshots.stream().map(SnapshotRow::origin).toList());
+        assertEquals(3, snapshots.getFirst().heirs());
+    }
+
+    @Test
+    void ofACloneThatHasCopiedItsOriginOnlyEarlierSnapshotsInherit() {
+        Optional<Origin> origin = aClone(5);
+        label(1, 6, new Lineage(4, 5, 1, 7));
+
+        MemoryTables tables = tables(Rebuild.of(servers(), NONE));
+
+        assertEquals(Optional.empty(), tables.volumes().rows().getLast().origin());
+        List<SnapshotRow> snapshots = tables.snapshots().rows();
+        assertEquals(
+                List.of(Optional.empty(), origin, Optional.empty()),
+                snapshots.stream().map(SnapshotRow::origin).toList());
+        assertEquals(1, snapshots.getFirst().heirs());
+    }
+
+    @Test
+    void aCloneWhoseOriginIsGoneIsAskedForEvenIfTheOperatorKnowsOfNoClones() {
+        aClone(9);
+        Rebuild.Answers noClones =
+                new Rebuild.Answers(Set.of(), false, Set.of(), Missing.NONE, true, "op", 5);
+
+        Rebuild.Result result = Rebuild.of(servers(), noClones);
+
+        assertTrue(result.open());
+        String reasons = result.questions().getFirst().reasons().toString();
+        assertTrue(reasons.contains("snapshot 5 of volume 4"), reasons);
+    }
+
+    @Test
+    void descriptionsAreReadWithAndWithoutLineage(@TempDir Path directory) {
+        aClone(5);
+        for (ServerWords words : servers()) {
+            Survey.write(directory.resolve(words.server()), words);
+            assertEquals(words, Survey.read(directory.resolve(words.server())));
+        }
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
 import io.netty.buffer.ByteBuf;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,10 @@ public final class FrameWriter {
     /** The version of the frames to come. */
     public void use(int agreed) {
         version = agreed;
+    }
+
+    int version() {
+        return version;
     }
 
     /** Drops what was composed before and begins a frame. */

@@ -6,9 +6,11 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.metadata.model.EpochStart;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,17 @@ final class LabelCodec {
                         : Optional.empty();
         return new MirrorLabel(
                 cluster, volume, name, volumeBytes, extent, extentIndex, extentBlocks, key);
+    }
+
+    static void put(FrameWriter out, Lineage lineage) {
+        out.i64(lineage.originVolume())
+                .i64(lineage.originSnapshot())
+                .i32(lineage.generation())
+                .i64(lineage.lastSnapshot());
+    }
+
+    static Lineage takeLineage(BodyReader body) {
+        return new Lineage(body.i64(), body.i64(), body.i32(), body.i64());
     }
 
     static void putUuid(FrameWriter out, UUID uuid) {

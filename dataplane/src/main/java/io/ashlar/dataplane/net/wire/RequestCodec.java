@@ -11,8 +11,10 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
+
 import java.util.List;
 import java.util.Optional;
 
@@ -41,8 +43,14 @@ final class RequestCodec {
             case MirrorRequest.Flush(long id, long through) ->
                     begin(to, FrameType.FLUSH, id).i64(through);
             case MirrorRequest.Fence(DeviceId device, MirrorLabel label, boolean mayCreate) -> {
-                begin(to, FrameType.FENCE, 0).u8(mayCreate ? 1 : 0).zeros(7);
+                Optional<Lineage> lineage =
+                        label.lineage().filter(_ -> out.version() >= WireCodec.LINEAGE_VERSION);
+                begin(to, FrameType.FENCE, 0)
+                        .u8(mayCreate ? 1 : 0)
+                        .u8(lineage.isPresent() ? 1 : 0)
+                        .zeros(6);
                 LabelCodec.putUuid(out, device.value());
+                lineage.ifPresent(known -> LabelCodec.put(out, known));
                 LabelCodec.put(out, label);
             }
             case MirrorRequest.Release _ -> begin(to, FrameType.RELEASE, 0);
@@ -147,9 +155,13 @@ final class RequestCodec {
 
     private static MirrorRequest takeFence(BodyReader body) {
         boolean mayCreate = body.bool();
-        body.zeros(7);
+        boolean hasLineage = body.bool();
+        body.zeros(6);
         DeviceId device = new DeviceId(LabelCodec.takeUuid(body));
-        return new MirrorRequest.Fence(device, LabelCodec.take(body), mayCreate);
+        Optional<Lineage> lineage =
+                hasLineage ? Optional.of(LabelCodec.takeLineage(body)) : Optional.empty();
+        return new MirrorRequest.Fence(
+                device, LabelCodec.take(body).withLineage(lineage), mayCreate);
     }
 
     private static MirrorRequest takeStartWithCuts(long id, BodyReader body) {

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.message.ToPeer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+
 import java.nio.BufferUnderflowException;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -21,7 +22,7 @@ import java.util.function.BiFunction;
 public final class WireCodec {
 
     /** The newest version of the format: links between servers of this software have it. */
-    public static final int VERSION = 4;
+    public static final int VERSION = 5;
 
     /** The oldest version that is spoken still; its messages have the same form in all. */
     static final int OLDEST_VERSION = 1;
@@ -34,6 +35,9 @@ public final class WireCodec {
 
     /** From this version on mirrors keep snapshots. */
     public static final int SNAPSHOT_VERSION = 4;
+
+    /** From this version on a label says whether its volume is a clone. */
+    static final int LINEAGE_VERSION = 5;
 
     /** The most blocks that one message carries or asks to read (1 MiB). */
     public static final int MAX_BLOCKS = 256;

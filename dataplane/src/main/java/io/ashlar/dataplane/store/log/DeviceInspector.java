@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.crypt.BlockCipher;
@@ -9,9 +11,11 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -196,15 +200,7 @@ public final class DeviceInspector implements AutoCloseable {
      */
     public List<BadBlock> export(
             MirrorId id, FileChannel image, long at, long end, BlockCipher cipher, long place) {
-        MirrorState mirror =
-                Optional.ofNullable(device.mirrors.get(id))
-                        .orElseThrow(() ->
-                                new StorageException(
-                                        ErrorCode.NOT_FOUND,
-                                        "no mirror "
-                                                + id
-                                                + " on this device; it has "
-                                                + device.mirrors.keySet()));
+        MirrorState mirror = mirror(id);
         List<BadBlock> bad = new ArrayList<>();
         try {
             for (int p = 0; p < mirror.map.pages(); p++) {
@@ -220,6 +216,87 @@ public final class DeviceInspector implements AutoCloseable {
             image.force(true);
         } catch (IOException e) {
             throw failed("the image cannot be written", e);
+        }
+        return bad;
+    }
+
+    private MirrorState mirror(MirrorId id) {
+        return Optional.ofNullable(device.mirrors.get(id))
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "no mirror "
+                                        + id
+                                        + " on this device; it has "
+                                        + device.mirrors.keySet()));
+    }
+
+    /** Its mirrors as they were left, in order of their ids. */
+    public List<StoredMirror> stored() {
+        return device.mirrors.values().stream().map(MirrorState::stored).toList();
+    }
+
+    /** The blocks of a mirror that were never changed: a clone inherits these. */
+    public BlockSet unwritten(MirrorId id) {
+        MirrorState mirror = mirror(id);
+        BlockSet unwritten = new BlockSet();
+        long blocks = mirror.row.label().extentBlocks();
+        for (int p = 0; p < mirror.map.pages(); p++) {
+            MapPage page = mirror.map.page(p);
+            long first = (long) p * Blocks.PER_PAGE;
+            long[] mask = new long[Blocks.PER_PAGE / Long.SIZE];
+            for (int i = 0; i < Blocks.PER_PAGE && first + i < blocks; i++) {
+                mask[i / Long.SIZE] |= written(page, i) ? 0 : 1L << (i % Long.SIZE);
+            }
+            unwritten.addPage(p, mask);
+            device.cache.trim();
+        }
+        return unwritten;
+    }
+
+    private static boolean written(MapPage page, int index) {
+        return page.seq(index) != 0 || page.kind(index) == MapPage.LOST;
+    }
+
+    /**
+     * As {@link #export}, for some blocks as a snapshot has them.
+     *
+     * @param cut one of the mirror's; the mirror must have no stale blocks
+     * @param wanted the blocks; those that were never changed before the snapshot stay in it
+     */
+    public List<BadBlock> exportAsOf(
+            MirrorId id,
+            Cut cut,
+            BlockSet wanted,
+            FileChannel image,
+            long at,
+            long end,
+            BlockCipher cipher,
+            long place)
+            throws IOException {
+        MirrorState mirror = mirror(id);
+        List<BadBlock> bad = new ArrayList<>();
+        for (int p : List.copyOf(wanted.pages())) {
+            if (p >= mirror.map.pages()) {
+                continue; // the clone is larger
+            }
+            long first = (long) p * Blocks.PER_PAGE;
+            BlockRead read = new BlockRead(device.legible, Blocks.PER_PAGE);
+            for (int i = 0; i < Blocks.PER_PAGE; i++) {
+                MapPage page = mirror.past.asOf(first + i, cut.at().seq());
+                boolean found = wanted.contains(first + i) && written(page, i);
+                read.add(i, found ? page : mirror.map.empty(), i);
+                if (found) {
+                    wanted.remove(new BlockRange(first + i, 1));
+                }
+            }
+            read.run();
+            for (int i : read.bad()) {
+                bad.add(new BadBlock(id, first + i, read.seq(i)));
+            }
+            byte[] plain = cipher.open(place + first, new Payload(read.bytes(), read.checksums()));
+            write(image, at + (first << Blocks.SHIFT), end, read, plain);
+            device.cache.trim();
         }
         return bad;
     }

@@ -3,6 +3,8 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.store.Lineage;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,10 +59,13 @@ record DeviceTable(
         // Software that does not know what follows does not read as far.
         List<MirrorRow> encrypted =
                 rows.stream().filter(row -> row.label().key().isPresent()).toList();
-        if (!life.mount().isEmpty() || !encrypted.isEmpty()) {
+        List<MirrorRow> withLineage =
+                rows.stream().filter(row -> row.label().lineage().isPresent()).toList();
+        boolean lists = !encrypted.isEmpty() || !withLineage.isEmpty();
+        if (!life.mount().isEmpty() || lists) {
             to.text(life.mount());
         }
-        if (!encrypted.isEmpty()) {
+        if (lists) {
             to.u32(encrypted.size());
             encrypted.forEach(row -> {
                 WrappedKey key = row.label().key().orElseThrow();
@@ -69,6 +74,14 @@ record DeviceTable(
                         .text(key.master().toString())
                         .text(key.sealed());
             });
+        }
+        if (!withLineage.isEmpty()) {
+            to.u32(withLineage.size());
+            for (MirrorRow row : withLineage) {
+                Lineage lineage = row.label().lineage().orElseThrow();
+                to.u64(row.id().value()).u64(lineage.originVolume()).u64(lineage.originSnapshot());
+                to.u32(lineage.generation()).u64(lineage.lastSnapshot());
+            }
         }
         return to.toBytes();
     }
@@ -93,7 +106,17 @@ record DeviceTable(
                             MasterId.parse(ByteWriter.text(from)),
                             ByteWriter.text(from)));
         }
-        rows.replaceAll(row -> row.with(row.label().with(Optional.ofNullable(keys.get(row.id())))));
+        Map<MirrorId, Lineage> lineages = new HashMap<>();
+        for (int left = from.hasRemaining() ? from.getInt() : 0; left > 0; left--) {
+            lineages.put(
+                    new MirrorId(from.getLong()),
+                    new Lineage(from.getLong(), from.getLong(), from.getInt(), from.getLong()));
+        }
+        rows.replaceAll(row ->
+                row.with(
+                        row.label()
+                                .with(Optional.ofNullable(keys.get(row.id())))
+                                .withLineage(Optional.ofNullable(lineages.get(row.id())))));
         return new DeviceTable(new CacheLife(bootId, mount), clean, syncFailed, end, rows);
     }
 }

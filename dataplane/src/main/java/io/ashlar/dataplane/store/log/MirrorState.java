@@ -5,6 +5,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoredMirror;
+
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -41,7 +42,8 @@ final class MirrorState {
     void relabel(MirrorLabel label) {
         map.grow(label.extentBlocks());
         past.grow(label.extentBlocks());
-        row = row.with(label);
+        // A coordinator of an earlier version sends no lineage.
+        row = row.with(label.withLineage(label.lineage().or(row.label()::lineage)));
     }
 
     /** Its state but for its map. */

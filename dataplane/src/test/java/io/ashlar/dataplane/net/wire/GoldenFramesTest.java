@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.dataplane.net.wire.GoldenMessages.Golden;
+
+import org.junit.jupiter.api.Test;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +19,6 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 
 /** The bytes of each version, as they were first written and as they will be read for ever. */
 class GoldenFramesTest {
@@ -40,6 +42,22 @@ class GoldenFramesTest {
         everything()
                 .forEach(message ->
                         assertEquals(hex(golden(message)), hex(frame(message)), message.file()));
+    }
+
+    @Test
+    void aServerOfVersion4GetsAFenceWithoutTheLineage() {
+        Golden before =
+                GoldenMessages.of(4).stream()
+                        .filter(one -> one.name().equals("fence-encrypted"))
+                        .findFirst()
+                        .orElseThrow();
+        Golden clone =
+                GoldenMessages.of(5).stream()
+                        .filter(one -> one.name().equals("fence-clone"))
+                        .findFirst()
+                        .orElseThrow();
+
+        assertEquals(hex(golden(before)), hex(Frames.of(4, clone.content(), FrameType.HELLO)));
     }
 
     @Test

@@ -28,11 +28,13 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.metadata.model.EpochStart;
+
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -136,6 +138,24 @@ final class GoldenMessages {
                                                     43,
                                                     true,
                                                     new Admission(44, List.of(45L, 46L))))));
+            case 5 ->
+                    List.of(
+                            new Golden(
+                                    5,
+                                    "fence-clone",
+                                    to(
+                                            new MirrorRequest.Fence(
+                                                    DEVICE,
+                                                    label().with(Optional.of(KEY))
+                                                            .withLineage(
+                                                                    Optional.of(
+                                                                            new Lineage(
+                                                                                    2,
+                                                                                    3,
+                                                                                    1,
+                                                                                    Long
+                                                                                            .MAX_VALUE))),
+                                                    true))));
             default -> throw new IllegalArgumentException("no version " + version);
         };
     }

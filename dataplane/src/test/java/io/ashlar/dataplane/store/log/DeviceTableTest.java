@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.dataplane.store.Standing;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 class DeviceTableTest {
 
@@ -33,6 +38,29 @@ class DeviceTableTest {
         String bytes = WITHOUT_MOUNT + "06000000" + "657874342037";
         assertEquals(bytes, HexFormat.of().formatHex(table.encode()));
         assertEquals(table, decode(bytes));
+    }
+
+    @Test
+    void lineagesFollowTheKeys() {
+        MirrorRow old = new MirrorRow(new MirrorId(7), Samples.label(5, 256), Standing.NEW, 1);
+        MirrorRow clone = old.with(old.label().withLineage(Optional.of(new Lineage(2, 3, 1, 9))));
+        String before =
+                HexFormat.of()
+                        .formatHex(new DeviceTable(LIFE, false, false, 0, List.of(old)).encode());
+        DeviceTable table = new DeviceTable(LIFE, false, false, 0, List.of(clone));
+        String bytes =
+                before
+                        + "00000000"
+                        + "01000000"
+                        + "0700000000000000"
+                        + "0200000000000000"
+                        + "0300000000000000"
+                        + "01000000"
+                        + "0900000000000000";
+
+        assertEquals(bytes, HexFormat.of().formatHex(table.encode()));
+        assertEquals(table, decode(bytes));
+        assertEquals(List.of(old), decode(before).rows());
     }
 
     @Test

@@ -1,0 +1,70 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.metadata.model.VolumeView;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the lineage in the labels of a volume's mirrors up to date. Mirrors get their label with
+ * each fence. When the lineage changes during an epoch, the fence of the open session is repeated
+ * with the new label, because there may be no further epoch.
+ */
+final class Labels {
+
+    private final List<ExtentState> extents = new ArrayList<>();
+    private VolumeView view;
+    private boolean originCopied;
+    private boolean due;
+
+    Labels(VolumeView view) {
+        this.view = view;
+    }
+
+    /** Empty for a deleted volume: its row has lost the origin although nothing was copied. */
+    Optional<Lineage> lineage() {
+        return view.volume().deleted()
+                ? Optional.empty()
+                : Optional.of(
+                        Lineage.of(
+                                view.volume().origin().filter(_ -> !originCopied),
+                                view.snapshots()));
+    }
+
+    void add(ExtentState extent) {
+        extents.add(extent);
+    }
+
+    void replanned(VolumeView now) {
+        view = now;
+        due = true;
+    }
+
+    void originCopied() {
+        originCopied = true;
+        due = true;
+    }
+
+    void tick() {
+        if (due) {
+            due = false;
+            Optional<Lineage> lineage = lineage();
+            extents.stream()
+                    .filter(extent ->
+                            lineage.isPresent() && !lineage.equals(extent.label.lineage()))
+                    .forEach(extent -> relabel(extent, lineage));
+        }
+    }
+
+    private static void relabel(ExtentState extent, Optional<Lineage> lineage) {
+        extent.label = extent.label.withLineage(lineage);
+        for (Peer peer : extent.peers()) {
+            if (peer.ready()) {
+                extent.send(peer, new MirrorRequest.Fence(peer.device(), extent.label, false));
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.ashlar.ops.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.DeviceInspector;
+import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.ops.report.ExportReport;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Volume 5 is a clone of snapshot 4 of volume 3, which is a clone of snapshot 2 of volume 1. */
+final class CloneExportTest {
+
+    private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
+    private static final int BLOCKS = 6;
+
+    @TempDir private Path directory;
+
+    @BeforeEach
+    void twoDevices() throws IOException {
+        try (LogStore store = device("far")) {
+            mirror(store, 1, Optional.of(Lineage.NONE), data(0, 5, 1), cut(2), data(0, 6, 9));
+        }
+        try (LogStore store = device("near")) {
+            mirror(
+                    store,
+                    3,
+                    Optional.of(new Lineage(1, 2, 1, 4)),
+                    data(1, 1, 3),
+                    cut(4),
+                    data(0, 6, 9));
+            Change trim = new Change.Zero(new BlockRange(3, 1), true);
+            mirror(
+                    store,
+                    5,
+                    Optional.of(new Lineage(3, 4, 2, Long.MAX_VALUE)),
+                    data(2, 1, 5),
+                    trim);
+            // As a coordinator of an earlier version labels it.
+            mirror(store, 5, Optional.empty());
+            mirror(store, 6, Optional.empty(), data(0, 1, 6));
+        }
+    }
+
+    private LogStore device(String name) throws IOException {
+        Path path = Files.createDirectory(directory.resolve(name));
+        DeviceFormat.format(
+                path, new DeviceId(UUID.randomUUID()), CLUSTER, ByteSize.parse("32MiB"));
+        return LogStore.open(path, CLUSTER);
+    }
+
+    private static Change data(int first, int count, int value) {
+        byte[] bytes = new byte[count * Blocks.SIZE];
+        Arrays.fill(bytes, (byte) value);
+        return new Change.Data(new BlockRange(first, count), Payload.of(bytes));
+    }
+
+    private static Change cut(long snapshot) {
+        return new Change.Snapshot(new SnapshotId(snapshot));
+    }
+
+    private static void mirror(
+            LogStore store, long id, Optional<Lineage> lineage, Change... changes) {
+        MirrorLabel label =
+                new MirrorLabel(
+                        CLUSTER,
+                        new VolumeId(id),
+                        "v" + id,
+                        BLOCKS * Blocks.SIZE,
+                        new ExtentId(id),
+                        0,
+                        BLOCKS);
+        submit(store, id, new StoreRequest.Create(label.withLineage(lineage)));
+        for (int i = 0; i < changes.length; i++) {
+            submit(
+                    store,
+                    id,
+                    new StoreRequest.Append(
+                            new JournalRecord.Write(new Position(1, i + 1), changes[i], 0)));
+        }
+    }
+
+    private static void submit(LogStore store, long mirror, StoreRequest request) {
+        CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
+        store.submit(new MirrorId(mirror), request, answer::complete);
+        assertInstanceOf(StoreAnswer.Done.class, answer.join());
+    }
+
+    private ExportReport export(String volume, String... devices) {
+        List<DeviceInspector> open =
+                Stream.of(devices).map(directory::resolve).map(DeviceInspector::open).toList();
+        try {
+            return new MirrorExport(open, directory.resolve("image"), false, MasterKeys.NONE)
+                    .volume(volume, Optional.empty());
+        } finally {
+            open.forEach(DeviceInspector::close);
+        }
+    }
+
+    /** The first byte of each block. */
+    private String image() throws IOException {
+        byte[] bytes = Files.readAllBytes(directory.resolve("image"));
+        StringBuilder text = new StringBuilder();
+        for (int at = 0; at < bytes.length; at += Blocks.SIZE) {
+            text.append(bytes[at]);
+        }
+        return text.toString();
+    }
+
+    @Test
+    void inheritedBlocksComeFromEachOriginAsItsSnapshotHasThem() throws IOException {
+        ExportReport report = export("v5", "near", "far");
+
+        assertEquals("135010", image());
+        assertTrue(report.whole());
+        assertFalse(report.originUnknown());
+    }
+
+    @Test
+    void anOriginOnAnotherDeviceIsNamedAndTheImageIsIncomplete() throws IOException {
+        ExportReport report = export("v5", "near");
+
+        assertEquals("035000", image());
+        assertEquals(List.of(new ExportReport.MissingOrigin(0, 1, 2, 3)), report.missingOrigins());
+        assertFalse(report.whole());
+    }
+
+    @Test
+    void aLabelOfAnEarlierVersionGivesAWarning() throws IOException {
+        ExportReport report = export("v6", "near");
+
+        assertEquals("600000", image());
+        assertTrue(report.whole());
+        assertTrue(report.text().contains("clone"), report.text());
+    }
+}
