@@ -60,10 +60,9 @@ final class BackupCommands {
 
     @Command(
             name = "create",
-            description = {
-                "Saves a snapshot, or a volume as it is now: then a snapshot is taken for it, and",
-                "deleted afterwards."
-            })
+            description =
+                    "Saves a snapshot, or a volume as it is now: then a snapshot is taken for"
+                            + " it, and deleted afterwards.")
     void create(
             @Parameters(paramLabel = "VOLUME[@NAME]") String what,
             @ArgGroup(exclusive = false, multiplicity = "1") Store store) {

@@ -60,12 +60,11 @@ final class SnapshotCommands {
 
     @Command(
             name = "create",
-            description = {
-                "Takes snapshots while their volumes are in use, and waits until they are on"
-                        + " stable",
-                "storage. Several volumes, 100 at most, are shown at one instant: their writes",
-                "wait for that, 0.5 s at most. If one cannot be taken in time, none is kept."
-            })
+            description =
+                    "Takes snapshots while their volumes are in use, and waits until they are"
+                            + " on stable storage. Several volumes, 100 at most, are shown at one"
+                            + " instant: their writes wait for that, 0.5 s at most. If one cannot be"
+                            + " taken in time, none is kept.")
     void create(
             @Parameters(
                             arity = "1..*",
@@ -104,11 +103,10 @@ final class SnapshotCommands {
 
     @Command(
             name = "schedule",
-            description = {
-                "Has snapshots taken again and again, of several volumes at one instant; or changes"
-                        + " the",
-                "schedule that these volumes have with this period. The first are taken at once."
-            })
+            description =
+                    "Has snapshots taken again and again, of several volumes at one instant;"
+                            + " or changes the schedule that these volumes have with this period. The"
+                            + " first are taken at once.")
     void schedule(
             @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME") List<String> volumes,
             @Option(
@@ -226,10 +224,9 @@ final class SnapshotCommands {
 
     @Command(
             name = "mark",
-            description = {
-                "Prints what is to be kept of a snapshot to be told later what changed since, also",
-                "when it is deleted."
-            })
+            description =
+                    "Prints what is to be kept of a snapshot to be told later what changed"
+                            + " since, also when it is deleted.")
     void mark(@Parameters(paramLabel = "VOLUME@NAME") SnapshotName name) {
         SnapshotSource source = new SnapshotDiff(session).source(name.toString());
         session.print(new MarkReport(SnapshotMark.of(source.snapshot()).in(session.cluster())));

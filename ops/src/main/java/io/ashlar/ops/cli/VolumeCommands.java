@@ -98,10 +98,9 @@ final class VolumeCommands {
 
     @Command(
             name = "list",
-            description = {
-                "Lists volumes in the order of their names, and how many of their mirrors are",
-                "well."
-            })
+            description =
+                    "Lists volumes in the order of their names, and how many of their mirrors"
+                            + " are well.")
     void list(
             @Option(names = "--watch", description = "Shows it anew every second.") boolean watch,
             @Option(
@@ -118,10 +117,9 @@ final class VolumeCommands {
             @Option(
                             names = "--limit",
                             paramLabel = "N",
-                            description = {
-                                "So many volumes at most. If there are more, 'next' in JSON is the",
-                                "name to go on after."
-                            })
+                            description =
+                                    "So many volumes at most. If there are more, 'next' in"
+                                            + " JSON is the name to go on after.")
                     Optional<Integer> limit,
             @Option(
                             names = "--after",
@@ -198,10 +196,9 @@ final class VolumeCommands {
 
     @Command(
             name = "grow",
-            description = {
-                "Gives a volume more bytes, without an error at its clients. They see the new size",
-                "when they connect again."
-            })
+            description =
+                    "Gives a volume more bytes, without an error at its clients. They see the"
+                            + " new size when they connect again.")
     void grow(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
@@ -224,11 +221,9 @@ final class VolumeCommands {
 
     @Command(
             name = "set",
-            description = {
-                "Changes how many mirrors a volume has, or what its clients may ask for, without"
-                        + " an",
-                "error at them. Mirrors come and go after that."
-            })
+            description =
+                    "Changes how many mirrors a volume has, or what its clients may ask for,"
+                            + " without an error at them. Mirrors come and go after that.")
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
         session.print(
                 session.converse(metadata -> {
@@ -242,10 +237,10 @@ final class VolumeCommands {
 
     @Command(
             name = "rekey",
-            description = {
-                "Wraps the keys of encrypted volumes by the first master key of a file, which also",
-                "has the one that wraps them now. Clients notice nothing, and no data is copied."
-            })
+            description =
+                    "Wraps the keys of encrypted volumes by the first master key of a file,"
+                            + " which also has the one that wraps them now. Clients notice nothing, and"
+                            + " no data is copied.")
     void rekey(
             @Parameters(paramLabel = "NAME", arity = "0..1") Optional<String> name,
             @Option(names = "--all", description = "Those of all encrypted volumes.") boolean all,
@@ -269,10 +264,10 @@ final class VolumeCommands {
 
     @Command(
             name = "reconnect",
-            description = {
-                "Closes all clients' connections to a volume once, when what is under way is",
-                "answered. Those that connect again, as qemu with reconnect-delay, see its size."
-            })
+            description =
+                    "Closes all clients' connections to a volume once, when what is under way"
+                            + " is answered. Those that connect again, as qemu with reconnect-delay, see"
+                            + " its size.")
     void reconnect(@Parameters(paramLabel = "NAME") String name) {
         session.print(session.converse(metadata -> new Reconnect(metadata, name).run()));
     }
@@ -352,10 +347,10 @@ final class VolumeCommands {
 
     @Command(
             name = "override",
-            description = {
-                "Lets an extent go on with a mirror that is not in sync, when those that are",
-                "are lost for ever. Without --accept-loss it only says what would be lost."
-            })
+            description =
+                    "Lets an extent go on with a mirror that is not in sync, when those that"
+                            + " are are lost for ever. Without --accept-loss it only says what would be"
+                            + " lost.")
     int override(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
