@@ -13,9 +13,17 @@ import java.nio.file.Path;
 public final class LoopDisk implements AutoCloseable {
     private final Path image;
     private final Path at;
+    private final int sectorBytes;
 
     /** Makes it in {@code image}, and mounts it. */
     public LoopDisk(Path image, String type, long bytes, Path at) throws IOException {
+        this(image, type, bytes, 512, at);
+    }
+
+    /** The same on a disk with logical sectors of this size. */
+    public LoopDisk(Path image, String type, long bytes, int sectorBytes, Path at)
+            throws IOException {
+        this.sectorBytes = sectorBytes;
         this.image = image;
         this.at = Files.createDirectories(at);
         assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs root");
@@ -27,7 +35,11 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     private boolean mount() throws IOException {
-        return run("mount", "-o", "loop", image.toString(), at.toString());
+        // A device that is detached while mounted goes away when it is unmounted.
+        String script =
+                "disk=$(losetup --find --show --sector-size $0 \"$1\") || exit;"
+                        + " mount $disk \"$2\"; code=$?; losetup --detach $disk; exit $code";
+        return run("sh", "-c", script, sectorBytes + "", image.toString(), at.toString());
     }
 
     public void remount() throws IOException {

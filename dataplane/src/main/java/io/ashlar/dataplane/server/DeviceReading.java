@@ -11,6 +11,7 @@ record DeviceReading(
                 long freeBytes,
         @Meaning("Bytes written to its log.") long logWrittenBytes,
         @Meaning("Of those, bytes that were moved to make room.") long cleanedBytes,
+        @Meaning("Bytes of the log that bypassed the page cache.") long logDirectBytes,
         @Meaning("How long each sync of the log took.") Latency.Counted sync,
         @Meaning("Whether it has failed: its mirrors are copied elsewhere.") boolean failed,
         @Meaning("For how long the device's thread has not answered; 0 while it does.")

@@ -96,6 +96,7 @@ final class DeviceWatch {
                 store.roomBytes(),
                 use.logBytes(),
                 use.cleanedBytes(),
+                store.directBytes(),
                 use.syncs(),
                 store.failure().isPresent(),
                 silent > PATIENCE_NANOS ? silent / 1e9 : 0,

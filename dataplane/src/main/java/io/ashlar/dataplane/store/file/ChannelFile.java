@@ -23,13 +23,15 @@ final class ChannelFile implements DeviceFile {
 
     private final Path path;
     private final FileChannel channel;
+    private final Headroom headroom;
     private final SyncPace syncPace = new SyncPace();
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
     private volatile Optional<DirectWriter> directWriter = Optional.empty();
     private Optional<CachedFile> cached = Optional.empty();
 
-    ChannelFile(Path path, FileChannel channel) throws IOException {
+    ChannelFile(Path path, FileChannel channel, Headroom headroom) throws IOException {
+        this.headroom = headroom;
         this.path = path;
         this.channel = channel;
         this.length = channel.size();
@@ -49,11 +51,29 @@ final class ChannelFile implements DeviceFile {
     private void writeCached(ByteBuffer source, long at) throws IOException {
         long to = at;
         while (source.hasRemaining()) {
-            int n = channel.write(piece(source), to);
+            int n = writePiece(source, to);
             source.position(source.position() + n);
             to += n;
         }
         grown(to);
+    }
+
+    /** Java reports ENOSPC only as a localized text; other errors end with the headroom. */
+    private int writePiece(ByteBuffer source, long at) throws IOException {
+        while (true) {
+            try {
+                return channel.write(piece(source), at);
+            } catch (IOException e) {
+                if (!channel.isOpen() || !headroom.release()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean keepHeadroom(long bytes) {
+        return headroom.keep(bytes);
     }
 
     private synchronized void grown(long to) {
@@ -96,6 +116,9 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public boolean reserve(long at, long length) {
+        if (headroom.isDepleted()) {
+            return false; // what is free now was released for overwrites
+        }
         try (NativeFile file = NativeFile.openToWrite(path)) {
             return file.reserve(at, length);
         } catch (IOException | LinkageError e) {

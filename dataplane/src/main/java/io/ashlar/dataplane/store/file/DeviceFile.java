@@ -24,6 +24,15 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
      */
     boolean reserve(long at, long length) throws IOException;
 
+    /**
+     * Keeps so many bytes available for overwrites in this device's files, on a file system where
+     * those need new space. False while they are not all there: the device then has to count as
+     * full. Cheap unless it returned false; {@code bytes} is the same in each call.
+     */
+    default boolean keepHeadroom(long bytes) {
+        return true;
+    }
+
     /** Makes it shorter; what was set aside behind its new end goes, too. */
     void truncate(long length) throws IOException;
 

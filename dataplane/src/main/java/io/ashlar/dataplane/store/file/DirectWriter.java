@@ -72,6 +72,9 @@ final class DirectWriter implements AutoCloseable {
     private synchronized boolean write(ByteBuffer source, long at, long length, long start)
             throws IOException {
         int bytes = source.remaining();
+        if (at % queue.alignment() != 0) {
+            return false; // the kernel would refuse it, which says nothing of the next write
+        }
         if (closed || loss != null || !source.isDirect() || !pace.admits(bytes)) {
             return false;
         }

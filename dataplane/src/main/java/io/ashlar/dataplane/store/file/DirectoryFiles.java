@@ -34,12 +34,14 @@ public final class DirectoryFiles implements DeviceFiles {
     private final Path directory;
     private final Path held;
     private final FileChannel lock;
+    private final Headroom headroom;
     private final OpenOption[] access;
     private final List<DeviceFile> opened = new ArrayList<>();
 
     private DirectoryFiles(Path directory, Path held, FileChannel lock, OpenOption... access) {
         this.directory = directory;
         this.held = held;
+        this.headroom = new Headroom(directory);
         this.lock = lock;
         this.access = access;
     }
@@ -142,7 +144,7 @@ public final class DirectoryFiles implements DeviceFiles {
     }
 
     private DeviceFile file(Path path, OpenOption... options) throws IOException {
-        DeviceFile file = new ChannelFile(path, FileChannel.open(path, options));
+        DeviceFile file = new ChannelFile(path, FileChannel.open(path, options), headroom);
         opened.add(file);
         return file;
     }

@@ -62,6 +62,7 @@ final class KernelQueue implements WriteQueue {
 
     private final Path path;
     private final NativeFile file;
+    private final int alignment;
     private final MemorySegment request = allocate(REQUEST_BYTES);
     private final MemorySegment requests = allocate(Long.BYTES);
     private final MemorySegment events = allocate(DEPTH * EVENT_BYTES);
@@ -91,6 +92,7 @@ final class KernelQueue implements WriteQueue {
             file.close();
             throw e;
         }
+        this.alignment = file.directAlignment();
         request.set(JAVA_SHORT, OPCODE, PWRITE);
         request.set(JAVA_INT, DESCRIPTOR, file.descriptor());
         requests.set(JAVA_LONG, 0, request.address());
@@ -98,6 +100,11 @@ final class KernelQueue implements WriteQueue {
 
     private static MemorySegment allocate(int bytes) {
         return Arena.ofAuto().allocate(bytes, Long.BYTES);
+    }
+
+    @Override
+    public int alignment() {
+        return alignment;
     }
 
     @Override

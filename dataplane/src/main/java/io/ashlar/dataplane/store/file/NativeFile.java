@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.file;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
@@ -33,6 +34,10 @@ final class NativeFile implements AutoCloseable {
     private static final int STATE_BYTES = 256;
     private static final int BLOCKS_AT = 48;
     private static final int BLOCK = 512;
+
+    private static final int DIRECT_ALIGNMENT = 0x2000; // STATX_DIOALIGN
+    private static final int DIRECT_ALIGNMENT_AT = 156; // stx_dio_offset_align
+    private static final int LARGE_SECTOR = 4096;
 
     private static final int NO_WAIT = 8; // RWF_NOWAIT
     private static final int SHARED = 1; // MAP_SHARED, with PROT_NONE: nobody can touch it
@@ -132,6 +137,19 @@ final class NativeFile implements AutoCloseable {
                 throw failed("look at", path);
             }
             return found.get(JAVA_LONG, BLOCKS_AT) * BLOCK;
+        }
+    }
+
+    /** What offsets of direct I/O must be multiples of. Linux tells since 6.1, and not of btrfs. */
+    int directAlignment() {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
+            long nothing = arena.allocateFrom("").address();
+            long failed =
+                    SystemCall.STATX.call(
+                            descriptor, nothing, OF_HANDLE, DIRECT_ALIGNMENT, found.address(), 0);
+            int alignment = (int) failed == 0 ? found.get(JAVA_INT, DIRECT_ALIGNMENT_AT) : 0;
+            return alignment > 0 ? alignment : LARGE_SECTOR;
         }
     }
 

@@ -19,6 +19,11 @@ interface WriteQueue extends AutoCloseable {
         void ended(long at, long written);
     }
 
+    /** Of the places where a write can begin, in bytes. */
+    default int alignment() {
+        return 1;
+    }
+
     /** Begins to write what remains in {@code source}, which is direct; false if it cannot. */
     boolean begin(ByteBuffer source, long at);
 

@@ -92,6 +92,7 @@ final class DeviceCore {
         this.reads = new Reads(device, tail, errands);
         this.tailReads = new TailReads(device);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
+        space.keepHeadroom(device.log);
         this.roomBytes = space.roomBytes();
         device.mirrors.values().forEach(device.pendingByMirror::came);
     }
@@ -123,6 +124,11 @@ final class DeviceCore {
                 logBytes(),
                 housekeeping.cleanedBytes(),
                 durability.syncs());
+    }
+
+    /** Bytes of the log that were queued for direct I/O; from any thread. */
+    long directBytes() {
+        return tail.directBytes();
     }
 
     /** Bytes that went to the log since the device was opened; from any thread. */
@@ -488,6 +494,7 @@ final class DeviceCore {
     void flush() {
         try {
             if (failure.isEmpty()) {
+                space.keepHeadroom(device.log);
                 reservation.extend();
                 answerAppended();
             }

@@ -102,6 +102,11 @@ public final class LogStore implements DeviceStore {
         return thread.core().logBytes();
     }
 
+    /** Bytes of the log that were queued for direct I/O since it was opened; from any thread. */
+    public long directBytes() {
+        return thread.core().directBytes();
+    }
+
     /** Why the device failed, if it did: since then every request is refused with that. */
     public Optional<String> failure() {
         return thread.core().failure().map(StoreAnswer.Failed::message);

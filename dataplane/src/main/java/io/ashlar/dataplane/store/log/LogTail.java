@@ -6,6 +6,7 @@ import io.ashlar.dataplane.store.file.WriteBehind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -53,6 +54,7 @@ final class LogTail {
     private long durable;
     private Optional<Staged> last = Optional.empty();
     private long written;
+    private final AtomicLong directBytes = new AtomicLong();
     private long prepared = Long.MAX_VALUE;
     private volatile long unwritten = Long.MAX_VALUE;
 
@@ -102,6 +104,11 @@ final class LogTail {
         long bytes = written;
         written = 0;
         return bytes;
+    }
+
+    /** Bytes that were queued for direct I/O so far; from any thread. */
+    long directBytes() {
+        return directBytes.get();
     }
 
     /** Notes that all records up to {@code through} are on stable storage. */
@@ -254,6 +261,7 @@ final class LogTail {
     private void queue() throws IOException {
         int bytes = buffer.position();
         if (uncached.write(buffer.flip(), bufferAt)) {
+            directBytes.addAndGet(bytes);
             new QueuedMark(number - 1).write(mark);
             goOnIn(memory.awaitNext(bytes), bytes);
         } else {

@@ -1,6 +1,7 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.file.DeviceFile;
 
 /**
  * Who may still append. Of the segments, some are held back from new data, so that trims, zeros,
@@ -36,6 +37,8 @@ final class Space {
     /** The part of a segment that may stay unused, because the next record is longer. */
     private static final double WASTE = 0.15;
 
+    private static final long LARGEST_HEADROOM = 1L << 30;
+
     private static final long NOT_STUCK = -1;
 
     private final Segments segments;
@@ -44,6 +47,7 @@ final class Space {
     private final int reserve;
     private final long margin;
     private long keptWhenStuck = NOT_STUCK;
+    private boolean hasHeadroom = true;
 
     Space(Segments segments, LogTail tail, PageCache maps) {
         this.segments = segments;
@@ -93,6 +97,15 @@ final class Space {
     }
 
     /**
+     * On a copy-on-write file system free segments are no free space. There the device keeps enough
+     * for the changes in flight and the cleaner, and is full while any of that is missing.
+     */
+    void keepHeadroom(DeviceFile log) {
+        long bytes = margin + bytesOf(CLEANERS_SEGMENTS + 1);
+        hasHeadroom = log.keepHeadroom(Math.min(bytes, LARGEST_HEADROOM));
+    }
+
+    /**
      * Whether what is live leaves room for a record. Where the file system ran out, those that come
      * were admitted before.
      *
@@ -101,7 +114,7 @@ final class Space {
     boolean hasRoom(RecordType type, long grows) {
         return switch (type) {
             case WRITE -> segments.count() < segments.planned() || admittedBytes() >= grows;
-            case COPY -> grows == 0 || roomBytes() >= grows;
+            case COPY -> hasHeadroom && (grows == 0 || roomBytes() >= grows);
             case ZERO, RESYNC, REPAIR, CUT, KEEP -> true;
             case RELOCATE, TAIL, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> true;
         };
@@ -171,7 +184,7 @@ final class Space {
 
     /** Bytes of blocks that mirrors may still be given before the device is full. */
     long roomBytes() {
-        return stuck() ? 0 : Math.max(0, admittedBytes() - margin);
+        return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes() - margin);
     }
 
     /** For how many pages of old versions room can be set aside, the margin left alone. */

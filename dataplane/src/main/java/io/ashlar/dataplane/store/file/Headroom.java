@@ -1,0 +1,112 @@
+package io.ashlar.dataplane.store.file;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.ashlar.common.error.Reason;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Space that a device keeps in an unwritten file on btrfs. There every overwrite needs new space,
+ * so preallocating the device's own files does not protect them from a full file system. A write
+ * that fails gets a piece of this file's space and is retried (P8). Any thread.
+ */
+final class Headroom {
+
+    private static final String NAME = "headroom";
+
+    /** Btrfs frees an extent only as a whole, so each piece is allocated by itself. */
+    private static final long PIECE_BYTES = 8 << 20;
+
+    /** Must be free beyond what is missing, or refilling would take back what was just released. */
+    private static final long SLACK_BYTES = 4 * PIECE_BYTES;
+
+    private static final long BTRFS = 0x9123683EL;
+    private static final Logger LOG = LoggerFactory.getLogger(Headroom.class);
+
+    private final Path directory;
+    private final Path file;
+
+    private volatile boolean complete;
+    private volatile boolean depleted;
+
+    Headroom(Path directory) {
+        this.directory = directory;
+        this.file = directory.resolve(NAME);
+    }
+
+    /** See {@link DeviceFile#keepHeadroom}. */
+    boolean keep(long bytes) {
+        return complete || refill(Math.ceilDiv(bytes, PIECE_BYTES) * PIECE_BYTES);
+    }
+
+    /** Whether some of it is missing, and the device must take no more space than it has to. */
+    boolean isDepleted() {
+        return depleted;
+    }
+
+    private synchronized boolean refill(long bytes) {
+        try {
+            complete = !isOnBtrfs() || allocate(bytes);
+        } catch (IOException e) {
+            LOG.debug("cannot allocate {}: {}", file, Reason.of(e));
+        }
+        if (complete) {
+            depleted = false;
+        } else {
+            markDepleted();
+        }
+        return complete;
+    }
+
+    private void markDepleted() {
+        if (!depleted) {
+            LOG.warn("the file system of {} is nearly full: writes are refused", directory);
+        }
+        complete = false;
+        depleted = true;
+    }
+
+    private boolean isOnBtrfs() {
+        try (NativeFile opened = NativeFile.openCached(directory)) {
+            return opened.fileSystem() == BTRFS;
+        } catch (IOException | LinkageError e) {
+            return Files.exists(file);
+        }
+    }
+
+    private boolean allocate(long bytes) throws IOException {
+        long size = Files.exists(file) ? Files.size(file) : 0;
+        if (size >= bytes) {
+            return true;
+        }
+        if (directory.toFile().getUsableSpace() < bytes - size + SLACK_BYTES) {
+            return false;
+        }
+        FileChannel.open(file, CREATE, WRITE).close();
+        try (NativeFile opened = NativeFile.openToWrite(file)) {
+            while (size < bytes && opened.extend(size, PIECE_BYTES)) {
+                size += PIECE_BYTES;
+            }
+        }
+        return size >= bytes;
+    }
+
+    /** Returns one piece to the file system; false if none is left. */
+    synchronized boolean release() {
+        try (FileChannel channel = FileChannel.open(file, WRITE)) {
+            long size = channel.size();
+            markDepleted();
+            channel.truncate(Math.max(0, size - PIECE_BYTES));
+            channel.force(true); // the space is free once the transaction is committed
+            return size > 0;
+        } catch (IOException e) {
+            return false; // there is no such file, or the disk is broken: the write's error counts
+        }
+    }
+}

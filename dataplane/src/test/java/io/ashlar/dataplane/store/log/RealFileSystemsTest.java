@@ -1,0 +1,108 @@
+package io.ashlar.dataplane.store.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.dataplane.LoopDisk;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.store.StoreRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What only a real file system on a real block device shows. For root only. */
+class RealFileSystemsTest {
+
+    private static final int BLOCKS = 256;
+
+    private static final String FILL =
+            """
+            sync -f "$0"
+            for size in 16M 1M 64K 4K; do
+              n=0
+              while fallocate -l $size "$0/$size-$((n += 1))" 2>/dev/null; do :; done
+            done
+            """;
+
+    @TempDir private Path directory;
+    private long seq;
+
+    private static LogStore newDevice(Path at) throws IOException {
+        DeviceFormat.format(
+                Files.createDirectory(at),
+                Samples.DEVICE,
+                Samples.CLUSTER,
+                ByteSize.parse("64MiB"));
+        LogStore store = LogStore.open(at, Samples.CLUSTER);
+        new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+        return store;
+    }
+
+    private void write(Asker asker, int blocks) {
+        seq++;
+        Change change = new Change.Data(Samples.range(0, blocks), Samples.payload(seq, blocks));
+        asker.done(Samples.M1, Samples.write(1, seq, change, seq - 1));
+    }
+
+    /** There, overwriting a segment or a table needs new space. */
+    @Test
+    void aFullBtrfsRefusesWritesAndDoesNotFailTheDevice() throws IOException {
+        Path mount = directory.resolve("disk");
+        Path device = mount.resolve("device");
+        try (var _ = new LoopDisk(directory.resolve("image"), "btrfs", 400 << 20, mount)) {
+            Path others = Files.createDirectory(mount.resolve("others"));
+            try (LogStore store = newDevice(device)) {
+                Asker asker = new Asker(store);
+                for (int i = 0; i < 80; i++) { // until segments are reused
+                    write(asker, BLOCKS);
+                }
+                asker.done(Samples.M1, new StoreRequest.Sync());
+                assertTrue(LoopDisk.run("bash", "-c", FILL, others.toString()));
+
+                // Writes that are in flight when the device notices must still succeed.
+                for (int i = 0; i < 60 && store.roomBytes() > 0; i++) {
+                    write(asker, BLOCKS);
+                }
+                write(asker, BLOCKS);
+                asker.done(Samples.M1, new StoreRequest.Sync());
+                assertEquals(0, store.roomBytes());
+                asker.done(Samples.M1, Samples.zero(1, ++seq, Samples.range(1, 1), true));
+                asker.done(Samples.M1, new StoreRequest.Sync());
+                assertEquals(Optional.empty(), store.failure());
+            }
+            try (LogStore store = LogStore.open(device, Samples.CLUSTER)) {
+                Asker asker = new Asker(store);
+                assertEquals(seq, store.recovered().getFirst().last().seq());
+                assertEquals(0, store.roomBytes());
+
+                assertTrue(LoopDisk.run("rm", "-r", others.toString()));
+                assertTrue(LoopDisk.run("btrfs", "filesystem", "sync", mount.toString()));
+                asker.done(Samples.M1, new StoreRequest.Sync());
+                asker.done(Samples.M1, new StoreRequest.Sync());
+                assertTrue(store.roomBytes() > 0);
+            }
+        }
+    }
+
+    /** A short write leaves the log's end inside a sector, where no direct write can begin. */
+    @Test
+    void aDiskWith4KiBSectorsKeepsItsDirectWrites() throws IOException {
+        Path mount = directory.resolve("disk");
+        try (var _ = new LoopDisk(directory.resolve("image"), "ext4", 600 << 20, 4096, mount);
+                LogStore store = newDevice(mount.resolve("device"))) {
+            Asker asker = new Asker(store);
+            store.expectReads(Samples.M1, false);
+            write(asker, 1);
+            for (int i = 0; i < 4; i++) {
+                write(asker, 64);
+            }
+            asker.done(Samples.M1, new StoreRequest.Sync());
+            long direct = store.directBytes();
+            assertTrue(direct >= 3 * 64 * 4096, direct + " bytes");
+        }
+    }
+}
