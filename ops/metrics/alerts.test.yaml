@@ -100,3 +100,21 @@ tests:
     - {labels: '{alertname="AshlarRequestsFail"}', value: 1}
     - {labels: '{alertname="AshlarBlockUnreadable"}', value: 1}
     - {labels: '{alertname="AshlarWritesLost"}', value: 1}
+
+- name: a server counts losses before its first scrape after a long outage
+  interval: 1m
+  input_series:
+  - {series: 'process_start_time_seconds{instance="a:1"}', values: '0x10 _x90 6000x90'}
+  - {series: 'ashlar_coordinator_activations_lossy_total{instance="a:1"}', values: '1x10 _x90 1x90'}
+  - {series: 'ashlar_coordinator_blocks_unreadable_total{instance="a:1"}', values: '0x10 _x90 1x90'}
+  - {series: 'ashlar_coordinator_blocks_repaired_total{instance="a:1"}', values: '0x10 _x90 1x90'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing", alertname!~"AshlarMetadata.*"})'
+    eval_time: 110m
+    exp_samples:
+    - {labels: '{alertname="AshlarWritesLost"}', value: 1}
+    - {labels: '{alertname="AshlarBlockUnreadable"}', value: 1}
+    - {labels: '{alertname="AshlarBadBlocks"}', value: 1}
+  - expr: 'ALERTS{alertname!~"AshlarMetadata.*"}'
+    eval_time: 170m
+    exp_samples: []

@@ -32,14 +32,23 @@ groups:
       description: Most often a device is full.
       command: "ashlar volume show {{ $labels.volume }}"
   - alert: AshlarBlockUnreadable
-    expr: sum(increase(ashlar_coordinator_blocks_unreadable_total[1h])) > 0
+    # increase() misses what a new process counted before its first scrape, as after a power cut.
+    expr: >-
+      sum(increase(ashlar_coordinator_blocks_unreadable_total[1h]) > 0
+      or (ashlar_coordinator_blocks_unreadable_total > 0
+      and on (instance) (time() - process_start_time_seconds < 3600)))
     labels: {severity: critical}
     annotations:
       summary: blocks of a volume cannot be read on any mirror
       description: The log of the volume's coordinator names them. Reads fail until they are written.
       command: ashlar status
   - alert: AshlarWritesLost
-    expr: sum(increase(ashlar_coordinator_activations_lossy_total[1h])) > 0
+    expr: >-
+      sum(increase(ashlar_coordinator_activations_lossy_total[1h]) > 0
+      or ashlar_coordinator_activations_lossy_total
+      > last_over_time(ashlar_coordinator_activations_lossy_total[1d] offset 1h)
+      or (ashlar_coordinator_activations_lossy_total > 0
+      and on (instance) (time() - process_start_time_seconds < 3600)))
     labels: {severity: critical}
     annotations:
       summary: a volume went on without writes that were acknowledged and not flushed
@@ -84,6 +93,8 @@ groups:
     expr: >-
       increase(ashlar_device_scrub_bad_blocks_total[1h]) > 0
       or increase(ashlar_coordinator_blocks_repaired_total[1h]) > 0
+      or ((ashlar_device_scrub_bad_blocks_total > 0 or ashlar_coordinator_blocks_repaired_total > 0)
+      and on (instance) (time() - process_start_time_seconds < 3600))
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.instance }} found blocks that its disks had changed"
