@@ -5,6 +5,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.Period;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.config.Version;
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.dataplane.server.ServerConfig.OneDevice;
@@ -114,10 +115,23 @@ public final class Ashlar {
     /** Runs one command, with the options of the file that it names. */
     static int execute(CommandLine ashlar, String... args) {
         try {
+            requireDecoded(args);
             return ashlar.execute(OptionsFile.expand(ashlar, args));
         } catch (StorageException e) {
             ashlar.getErr().println("ashlar: " + e.getMessage());
             return ExitCode.USAGE;
+        }
+    }
+
+    /** Java replaces bytes that it cannot decode, and a path would then name another file. */
+    private static void requireDecoded(String... args) {
+        for (String argument : args) {
+            if (argument.contains("\uFFFD")) {
+                throw new StorageException(
+                        ErrorCode.INVALID,
+                        "the argument '%s' is not valid %s; set LC_ALL to a locale with its encoding"
+                                .formatted(argument, System.getProperty("native.encoding")));
+            }
         }
     }
 
@@ -138,12 +152,15 @@ public final class Ashlar {
             String... arguments) {
         Session session = new Session(connector, out);
         session.group(environment.getOrDefault(GROUP_VARIABLE, ""));
+        DevClusters devClusters = new DevClusters(environment);
+        session.fallback(devClusters::find);
         Optional.ofNullable(environment.get(TLS_VARIABLE)).map(Path::of).ifPresent(session::tls);
         Failures failures = new Failures(session);
         // No option needs picocli's converters for these, and it would load them all.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
-        Subcommands.neededFor(arguments, session, out, err).forEach(ashlar::addSubcommand);
+        Subcommands.neededFor(arguments, session, devClusters, out, err)
+                .forEach(ashlar::addSubcommand);
         ashlar.registerConverter(ByteSize.class, strictly(ByteSize::parse))
                 .registerConverter(HostPort.class, strictly(HostPort::parse))
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))

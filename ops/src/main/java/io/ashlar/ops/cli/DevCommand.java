@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.CreateVolume;
@@ -10,6 +11,8 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.EmbeddedCluster;
+import java.io.Closeable;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +33,7 @@ final class DevCommand implements Runnable {
     private static final VolumePolicy POLICY = new VolumePolicy(EmbeddedCluster.MEMBERS, 1);
 
     private final Session session;
+    private final DevClusters devClusters;
     private final PrintWriter out;
 
     @Option(
@@ -59,7 +63,8 @@ final class DevCommand implements Runnable {
             description = "Written when the cluster serves.")
     private Optional<Path> readyFile = Optional.empty();
 
-    DevCommand(Session session, PrintWriter out) {
+    DevCommand(Session session, DevClusters devClusters, PrintWriter out) {
+        this.devClusters = devClusters;
         this.session = session;
         this.out = out;
     }
@@ -82,7 +87,32 @@ final class DevCommand implements Runnable {
             throw e;
         }
         welcome(cluster, System.nanoTime() - begun);
-        Daemon.serve("the embedded cluster", readyFile, cluster);
+        Closeable registration = register(cluster);
+        Daemon.serve(
+                "the embedded cluster",
+                readyFile,
+                () -> {
+                    try (cluster) {
+                        registration.close();
+                    }
+                });
+    }
+
+    /** The cluster is useful even if commands cannot find it. */
+    private Closeable register(EmbeddedCluster cluster) {
+        String group = list(cluster.group());
+        try {
+            Closeable registration = devClusters.register(group);
+            out.println("In another terminal, try: ashlar status");
+            return registration;
+        } catch (IOException e) {
+            out.printf(
+                    "Commands need --metadata %s: cannot register the cluster: %s%n",
+                    group, Reason.of(e));
+            return () -> {};
+        } finally {
+            out.flush();
+        }
     }
 
     private void makeMissingVolumes() {

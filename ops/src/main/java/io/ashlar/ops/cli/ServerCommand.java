@@ -184,7 +184,7 @@ final class ServerCommand implements Runnable {
         ServerConfig config = config();
         HangupSignal.reads(config.security().reloadables());
         Scraped scraped = new Scraped(metrics);
-        ServerProcess process = ServerProcess.start(config, session.group());
+        ServerProcess process = ServerProcess.start(config, session.namedGroup());
         var _ = process.replaced().thenRun(() -> System.exit(1));
         scraped.serve(
                 "server " + name + " on nbd://" + process.nbd(),
@@ -206,7 +206,7 @@ final class ServerCommand implements Runnable {
                     devices.isEmpty()
                             ? List.of(DeviceOption.parse(home.resolve("device").toString()))
                             : devices,
-                    session.group().stream()
+                    session.namedGroup().stream()
                             .map(HostPort::toString)
                             .collect(Collectors.joining(",")),
                     peer.orElseThrow(),

@@ -40,6 +40,7 @@ final class Session {
     private final Connector connector;
     private final PrintWriter out;
     private Supplier<List<HostPort>> group = List::of;
+    private Supplier<Optional<String>> fallback = Optional::empty;
     private Optional<Path> tls = Optional.empty();
     private OutputFormat format = OutputFormat.TEXT;
 
@@ -65,6 +66,11 @@ final class Session {
      */
     void group(String text) {
         group = () -> parseGroup(text);
+    }
+
+    /** Where to look for a group, in the same form, if none is named. */
+    void fallback(Supplier<Optional<String>> lookup) {
+        fallback = lookup;
     }
 
     /** Talks over TLS, with the files of this directory. */
@@ -95,11 +101,23 @@ final class Session {
     }
 
     /**
+     * The metadata group that the invocation names, else that of this user's dev cluster.
+     *
+     * @throws StorageException {@code INVALID} if there is neither
+     */
+    List<HostPort> group() {
+        if (tls.isEmpty() && group.get().isEmpty()) { // a dev cluster has no TLS
+            fallback.get().ifPresent(this::group);
+        }
+        return namedGroup();
+    }
+
+    /**
      * The metadata group that the invocation names.
      *
      * @throws StorageException {@code INVALID} if it names none
      */
-    List<HostPort> group() {
+    List<HostPort> namedGroup() {
         List<HostPort> named = group.get();
         if (named.isEmpty()) {
             throw new StorageException(

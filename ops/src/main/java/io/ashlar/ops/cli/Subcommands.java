@@ -25,7 +25,11 @@ final class Subcommands {
 
     /** The one that the arguments name, if that is certain; else all, in the order of the help. */
     static List<Object> neededFor(
-            String[] arguments, Session session, PrintWriter out, PrintWriter err) {
+            String[] arguments,
+            Session session,
+            DevClusters devClusters,
+            PrintWriter out,
+            PrintWriter err) {
         Map<String, Supplier<Object>> all = new LinkedHashMap<>();
         all.put("volume", () -> new VolumeCommands(session, err));
         all.put("snapshot", () -> new SnapshotCommands(session, Confirmation.onTerminal()));
@@ -44,7 +48,7 @@ final class Subcommands {
         all.put("device", () -> new DeviceCommands(session));
         all.put("settings", () -> new SettingsCommand(session));
         all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
-        all.put("dev", () -> new DevCommand(session, out));
+        all.put("dev", () -> new DevCommand(session, devClusters, out));
         all.put("train", () -> new TrainCommand(session, err));
         all.put("config", () -> new ConfigCommands(session));
         all.put("completion", () -> new CompletionCommand(session));

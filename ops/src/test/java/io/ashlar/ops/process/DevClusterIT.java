@@ -1,0 +1,28 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The first minutes of a new user; the steps and checks are in the script. */
+class DevClusterIT {
+
+    @Test
+    void commandsFindOnlyThisUsersRunningDevClusterInAnyLocale(@TempDir Path scratch) {
+        Program.require("ip", "iproute2");
+        Program.require(
+                "root".equals(System.getProperty("user.name")), "only root can make a network");
+        String printed =
+                Program.run(
+                        Duration.ofMinutes(10),
+                        "unshare",
+                        "--net",
+                        "src/test/sh/finds-the-dev-cluster",
+                        "bin/ashlar",
+                        scratch.toString());
+        assertTrue(printed.endsWith("all checks passed\n"), printed);
+    }
+}
