@@ -30,7 +30,7 @@ public final class PrometheusExporter implements Exporter {
         MultiCollector all =
                 () -> {
                     fill.run();
-                    return collectors().scrape();
+                    return ConventionalNames.addTo(collectors().scrape());
                 };
         registry.register(all);
         HTTPServer server =

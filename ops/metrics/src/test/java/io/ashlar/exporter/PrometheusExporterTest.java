@@ -112,6 +112,34 @@ class PrometheusExporterTest {
     }
 
     @Test
+    void latenciesAreHistogramsToo() throws Exception {
+        latency.took(2_000_000_000L);
+        show("db");
+        List<String> lines = scrape();
+        String name = "ashlar_volume_request_latency_seconds";
+        String labels = "{operation=\"read\",volume=\"db\"";
+        assertHas(lines, "# TYPE " + name + " histogram");
+        assertHas(lines, name + "_bucket" + labels + ",le=\"1.0E-4\"} 0");
+        assertHas(lines, name + "_bucket" + labels + ",le=\"1.0\"} 1");
+        assertHas(lines, name + "_bucket" + labels + ",le=\"+Inf\"} 2");
+        assertHas(lines, name + "_count" + labels + "} 2");
+        assertHas(lines, name + "_sum" + labels + "} 2.0003");
+        assertHas(lines, "ashlar_volume_request_seconds_total" + labels + "} 2.0003");
+    }
+
+    @Test
+    void conventionalNamesStandBesideTheReleasedOnes() throws Exception {
+        metrics.registry().counter("net.sent.bytes").inc(5);
+        metrics.registry().counter("raft.log_worker.m1@group-A1.cacheHitCount").inc(7);
+        List<String> lines = scrape();
+        assertHas(lines, "ashlar_net_sent_bytes 5.0");
+        assertHas(lines, "# TYPE ashlar_network_sent_bytes_total counter");
+        assertHas(lines, "ashlar_network_sent_bytes_total 5.0");
+        assertHas(lines, "ashlar_raft_log_worker_cacheHitCount 7.0");
+        assertHas(lines, "ashlar_raft_log_worker_cache_hit 7.0");
+    }
+
+    @Test
     void aThousandVolumesAreAnsweredAtOnce() throws Exception {
         for (int i = 0; i < VOLUMES; i++) {
             show("volume-" + i);

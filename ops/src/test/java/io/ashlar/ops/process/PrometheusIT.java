@@ -148,7 +148,7 @@ class PrometheusIT {
     private static List<String> difference(Set<String> page, Set<String> scraped) {
         return Stream.of(page, scraped)
                 .flatMap(Set::stream)
-                .filter(name -> !name.matches("ashlar_(raft|net_links_refused)_.*"))
+                .filter(name -> !name.matches("ashlar_(raft|net(work)?_links_refused)_.*"))
                 .filter(name -> !(page.contains(name) && scraped.contains(name)))
                 .sorted()
                 .toList();
