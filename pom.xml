@@ -39,18 +39,17 @@
     <!-- 4.2.18 is the newest release whose native classifier jars are generally available. -->
     <netty.version>4.2.18.Final</netty.version>
     <metrics.version>4.2.40</metrics.version>
-    <jmxexporter.version>1.0.1</jmxexporter.version>
-    <!-- What that release of the exporter was made with. -->
-    <prometheus.version>1.3.1</prometheus.version>
+    <jmxexporter.version>1.6.0</jmxexporter.version>
+    <prometheus.version>1.8.0</prometheus.version>
     <protobuf.version>4.33.1</protobuf.version>
     <zstd.version>1.5.7-9</zstd.version>
     <awssdk.version>2.60.4</awssdk.version>
     <grpc.version>1.86.0</grpc.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.18</slf4j.version>
-    <logback.version>1.5.21</logback.version>
+    <logback.version>1.5.38</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <jackson.version>2.20.1</jackson.version>
+    <jackson.version>2.22.4</jackson.version>
     <junit.version>5.14.4</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.52.0</errorprone.version>
@@ -147,8 +146,6 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
-        <!-- Half a megabyte; without it the library has those of all systems. -->
-        <classifier>linux_amd64</classifier>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
@@ -171,16 +168,20 @@
         <groupId>io.prometheus.jmx</groupId>
         <artifactId>collector</artifactId>
         <version>${jmxexporter.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- For TLS to a remote JVM; the collector runs in the daemon's own. -->
+            <groupId>io.github.hakky54</groupId>
+            <artifactId>ayza</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
-        <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
+        <artifactId>prometheus-metrics-bom</artifactId>
         <version>${prometheus.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.prometheus</groupId>
-        <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
-        <version>${prometheus.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -92,7 +92,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>rocksdbjni</includeArtifactIds>
-              <includes>librocksdbjni-linux64.so</includes>
+              <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
               <!-- Always: it must be of the jar's version, whichever is the newer. -->
               <overWriteReleases>true</overWriteReleases>

@@ -23,7 +23,6 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <classifier>linux_amd64</classifier>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
