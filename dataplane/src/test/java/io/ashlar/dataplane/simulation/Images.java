@@ -66,6 +66,7 @@ final class Images {
 
     private boolean mayReplace(Server server, ModelDevice image) {
         return image.device().equals(server.device().device())
+                && !registered(server).equals(DeviceGeneration.NONE)
                 && server.device().generation().own().equals(registered(server))
                 && nemesis.mayLoseDevice(server);
     }
