@@ -7,8 +7,10 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.Timing;
+import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.LocationRow;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /** What the coordinator knows of one mirror of the extent, and its session with it. */
 final class Peer {
@@ -54,6 +56,9 @@ final class Peer {
 
     /** The end of its journal, as of the last {@code Fenced}. */
     private Position last = Position.START;
+
+    /** The highest seq that it knew to be committed at the last {@code Fenced}; 0 if unknown. */
+    private long floor;
 
     /** Whether it may have lost unflushed changes; until it is activated or resynced. */
     private boolean suspect;
@@ -166,6 +171,7 @@ final class Peer {
     void fenced(MirrorReply.Fenced answer, long now) {
         become(State.READY, now);
         last = answer.last();
+        floor = answer.floor();
         acked = last.seq();
         suspect = answer.suspect();
         stale = answer.stale();
@@ -193,6 +199,15 @@ final class Peer {
     /** As of the last {@code Fenced}. */
     Position last() {
         return last;
+    }
+
+    /**
+     * Up to which seq its changes are the extent's own. Those above its floor may come from a
+     * coordinator that was restored with its memory, and gave out their positions twice (H35).
+     */
+    long lastShared(List<EpochStart> history) {
+        long shared = SharedHistory.lastShared(last, history);
+        return floor > 0 ? Math.min(shared, floor) : shared;
     }
 
     boolean suspect() {

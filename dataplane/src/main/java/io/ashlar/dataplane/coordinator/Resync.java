@@ -11,9 +11,6 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Brings one mirror back (PROTOCOL.md, "Resync"): 1. list what changed after the last shared seq,
@@ -203,7 +201,7 @@ final class Resync {
         if (source.isEmpty()) {
             return false;
         }
-        long shared = SharedHistory.lastShared(target.last(), state.row().history());
+        long shared = target.lastShared(state.row().history());
         listSource = source.get();
         listAtTarget = state.nextRequest();
         listAtSource = state.nextRequest();

@@ -62,6 +62,7 @@ final class Journal {
             }
             case JournalRecord.ResyncStart start -> {
                 appended = start.start();
+                floor = start.start().seq();
                 cut = !start.cuts().isEmpty();
                 stale.clear();
                 stale.addAll(start.stale());

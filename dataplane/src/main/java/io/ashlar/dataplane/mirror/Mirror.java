@@ -20,11 +20,9 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.model.FlushedPosition;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One mirror: admits coordinators' sessions in the order of their epochs and applies their changes
@@ -73,15 +71,23 @@ public final class Mirror {
 
     /** A mirror that recovery found on a device. */
     public static Mirror recovered(StoredMirror stored, Timing timing, MirrorPort port) {
-        return new Mirror(
-                stored.id(),
-                timing,
-                port,
-                stored.label(),
-                stored.standing(),
-                stored.last(),
-                new BlockSet(stored.stale()),
-                !stored.cuts().isEmpty());
+        Mirror mirror =
+                new Mirror(
+                        stored.id(),
+                        timing,
+                        port,
+                        stored.label(),
+                        stored.standing(),
+                        stored.last(),
+                        new BlockSet(stored.stale()),
+                        !stored.cuts().isEmpty());
+        // The stored floor lags by the changes that were in flight, which a resync then copies
+        // again.
+        // Only a mirror that may come from an image is worth that.
+        if (stored.standing().suspect()) {
+            mirror.journal.raiseFloor(stored.floor());
+        }
+        return mirror;
     }
 
     /** A mirror that is not on the device; the first permitted fence makes it. */
@@ -105,9 +111,12 @@ public final class Mirror {
         return label != null;
     }
 
-    /** Whether it lacks data that the tables record as flushed on every in-sync mirror. */
+    /**
+     * Whether it is missing, or lacks data that the tables record as flushed on every in-sync
+     * mirror.
+     */
     public boolean lacks(FlushedPosition flushed) {
-        return Rollback.lacksFlushedData(journal.last(), journal.stale(), flushed);
+        return !exists() || Rollback.lacksFlushedData(journal.last(), journal.stale(), flushed);
     }
 
     /**

@@ -52,8 +52,7 @@ final class DeviceGenerations {
     /**
      * The devices with the generations to register. Each device advances once in a process.
      *
-     * @throws StorageException if the metadata group does not answer, or a rolled-back device
-     *     cannot be written
+     * @throws StorageException if the metadata group does not answer
      */
     synchronized List<OfferedDevice> advance(List<OfferedDevice> devices) {
         List<OfferedDevice> fresh =
@@ -91,13 +90,13 @@ final class DeviceGenerations {
         StoredGeneration before =
                 file.read().orElse(new StoredGeneration(registered, registered, false));
         StoredGeneration next = before.next(registered, random.nextLong());
+if (next.rolledBack()) { LOG.error("device {} was rolled back: it is an image from before the last start of this server. Its mirrors are not trusted, and are resynced from the other servers", directory); }
         try {
             file.write(next);
             return new Opened(file, next);
         } catch (IOException e) {
-            if (next.rolledBack()) {
-                throw UnusableDirectory.because(directory, e);
-            }
+            if (next.rolledBack()) { return new Opened(file, next); // the next start finds the rollback again
+ }
             // A full file system must not keep the device from serving (P8).
             LOG.warn(
                     "device {} keeps its generation, because its file cannot be written: {}",
@@ -124,17 +123,15 @@ final class DeviceGenerations {
      * @throws StorageException if the device or the metadata group fails
      */
     synchronized List<StoredMirror> quarantine(DeviceStore device, Path directory) {
-        LOG.error(
-                "device {} was rolled back: it is an image from before the last start of this server. Its mirrors are not trusted, and are resynced from the other servers",
-                directory);
-        // 1. Coordinators that serve already do not trust the mirrors. 2. No takeover does.
-        List<StoredMirror> suspects =
+        // 1. No takeover trusts the mirrors. 2. Nor do coordinators that serve already.
+reports.all(device.device());
+List<StoredMirror> suspects =
                 device.recovered().stream().map(StoredMirror::asSuspect).toList();
         suspects.stream()
                 .map(mirror -> persist(device, mirror))
                 .toList()
                 .forEach(DeviceGenerations::await);
-        reports.all(device.device());
+        
         Opened state = of(device.device());
         try {
             state.file().write(state.stored().reported());

@@ -37,7 +37,16 @@ final class LateDevices {
         this.take = take;
     }
 
-    /** Whether any is yet to come; on the thread that looks. */
+    /**
+ * Takes in devices that are open, but cannot be used before the metadata group has answered. What
+ * fails now is tried again by {@link #look}.
+ */
+void admit(List<LogStore> open) {
+ waiting.addAll(open);
+ try { if (!open.isEmpty()) { look(); } } catch (StorageException e) { LOG.warn("{}", e.getMessage()); }
+}
+
+/** Whether any is yet to come; on the thread that looks. */
     boolean awaitsAny() {
         return !waiting.isEmpty() || devices.lacksAny();
     }

@@ -74,7 +74,8 @@ final class RollbackCheck {
         List<DeviceStore> devices = List.copyOf(hosted.all());
         long listed = 0;
         for (DeviceStore device : devices) {
-            RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
+            if (reports.unsupported(device.device())) { break; }
+RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
             listed += walk.listed();
             if (walk.reported() > 0) {
                 LOG.error(

@@ -9,16 +9,11 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Walks the in-sync mirrors of a device, and reports those that were rolled back. Thread-safe. */
 final class RollbackReports {
-    private static final Logger LOG = LoggerFactory.getLogger(RollbackReports.class);
 
     private final MetadataClient client;
     private final Holder self;
@@ -36,6 +31,13 @@ final class RollbackReports {
      */
     record Walk(int listed, int reported) {}
 
+    /** Whether the leader runs an earlier version, which cannot list in-sync mirrors. */
+    boolean unsupported(DeviceId device) {
+        return client.ask(new Query.ListInSyncMirrors(device, Long.MAX_VALUE))
+                        instanceof Answer.Rejected no
+                && no.code() == ErrorCode.WRONG_VERSION;
+    }
+
     /** Reports every in-sync mirror; again where a set changed between the list and the report. */
     void all(DeviceId device) {
         Walk last;
@@ -45,30 +47,26 @@ final class RollbackReports {
     }
 
     /**
-     * Reports the mirrors that {@code rolledBack} selects from each page. A metadata group with
-     * peers of an earlier version cannot record them.
+     * Reports the mirrors that {@code rolledBack} selects from each page.
      *
-     * @throws StorageException if the metadata group does not answer
+     * @throws StorageException {@code UNAVAILABLE} if the metadata group does not answer, or
+     *     refuses
      */
     Walk some(DeviceId device, UnaryOperator<List<InSyncMirror>> rolledBack) {
         int listed = 0;
         int reported = 0;
         long after = 0;
         do {
-            if (!(checked(client.ask(new Query.ListInSyncMirrors(device, after)))
-                    instanceof Answer.InSyncMirrors page)) {
-                break;
+            Answer answer = client.ask(new Query.ListInSyncMirrors(device, after));
+            if (!(answer instanceof Answer.InSyncMirrors page)) {
+                throw failure(device, answer);
             }
             listed += page.mirrors().size();
             List<InSyncMirror> found = rolledBack.apply(page.mirrors());
             if (!found.isEmpty()) {
-                if (checked(client.submit(new Command.ReportRollback(self, device, found)))
-                        instanceof Answer.Rejected rejected) {
-                    LOG.error(
-                            "device {} has mirrors that were rolled back, and that cannot be recorded: {}",
-                            device,
-                            rejected.message());
-                    return new Walk(listed, 0);
+                Answer recorded = client.submit(new Command.ReportRollback(self, device, found));
+                if (!(recorded instanceof Answer.Done)) {
+                    throw failure(device, recorded);
                 }
                 reported += found.size();
             }
@@ -77,10 +75,13 @@ final class RollbackReports {
         return new Walk(listed, reported);
     }
 
-    private static Answer checked(Answer answer) {
-        if (answer instanceof Answer.Rejected no && no.code() != ErrorCode.WRONG_VERSION) {
-            throw new StorageException(no.code(), no.message());
-        }
-        return answer;
+    /** A refusal may pass: peers have to say that they know the event, after each election. */
+    private static StorageException failure(DeviceId device, Answer answer) {
+        return new StorageException(
+                ErrorCode.UNAVAILABLE,
+                "device %s cannot be checked for a rollback, or its rollback cannot be recorded yet: %s"
+                        .formatted(
+                                device,
+                                answer instanceof Answer.Rejected no ? no.message() : answer));
     }
 }

@@ -192,7 +192,7 @@ public final class StorageServer implements AutoCloseable {
                             placements);
                     hosted.add(store); // not before: a shard would take its mirrors for new
                 };
-        rolledBack.forEach(host);
+        
         Notices notices = new Notices();
         Upkeep upkeep =
                 new Upkeep(
@@ -285,13 +285,14 @@ public final class StorageServer implements AutoCloseable {
                     Path directory = devices.directory(store);
                     shown.add(scrub(config.scrub(), store, directory, reports, metrics, chores));
                 };
-        devices.stores().forEach(watch);
+        current.forEach(watch);
         LateDevices late =
                 new LateDevices(
                         devices,
                         all -> registration.offer(generations.advance(all)),
                         host.andThen(watch).andThen(_ -> checkRollbacks.run()));
-        chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
+        late.admit(rolledBack);
+chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
     }
 
     /**

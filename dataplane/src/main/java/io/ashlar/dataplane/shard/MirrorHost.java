@@ -18,9 +18,6 @@ import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.model.InSyncMirror;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The mirrors of one shard, each with its device. On the shard's loop. */
 public final class MirrorHost {
@@ -75,12 +73,10 @@ public final class MirrorHost {
                 .toList();
     }
 
-    /** Whether an in-sync mirror lacks flushed data here, or is missing although it had some. */
+    /** Whether an in-sync mirror lacks flushed data here, or is missing. */
     public boolean lacksFlushedData(InSyncMirror expected) {
         Hosted hosted = mirrors.get(expected.mirror());
-        return hosted == null
-                ? expected.flushed().seq() > 0
-                : hosted.mirror().lacks(expected.flushed());
+        return hosted == null || hosted.mirror().lacks(expected.flushed());
     }
 
     /** A coordinator on another server asks. */

@@ -17,6 +17,7 @@ import java.util.List;
  * @param last position of its newest change
  * @param stale blocks of an unfinished resync
  * @param cuts the snapshots that it has
+ * @param floor the highest seq that its journal knows to be committed
  */
 public record StoredMirror(
         MirrorId id,
@@ -24,7 +25,18 @@ public record StoredMirror(
         Standing standing,
         Position last,
         BlockSet stale,
-        List<Cut> cuts) {
+        List<Cut> cuts,
+        long floor) {
+    /** Without a known floor. */
+    public StoredMirror(
+            MirrorId id,
+            MirrorLabel label,
+            Standing standing,
+            Position last,
+            BlockSet stale,
+            List<Cut> cuts) {
+        this(id, label, standing, last, stale, cuts, 0);
+    }
 
     /** Copies the list. */
     public StoredMirror {
@@ -40,6 +52,7 @@ public record StoredMirror(
                 new Standing(now.accepted(), true, now.maxTermNanos(), now.roster()),
                 last,
                 stale,
-                cuts);
+                cuts,
+                floor);
     }
 }

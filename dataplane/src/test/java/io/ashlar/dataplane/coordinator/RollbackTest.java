@@ -2,7 +2,6 @@ package io.ashlar.dataplane.coordinator;
 
 import static io.ashlar.dataplane.coordinator.Stage.A;
 import static io.ashlar.dataplane.coordinator.Stage.B;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,11 +13,9 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.FlushedPosition;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 /** Mirrors and coordinators that are behind the flushed position in the tables (H33, H35). */
 final class RollbackTest {
@@ -108,5 +105,19 @@ final class RollbackTest {
         stage.reply(
                 B, new MirrorReply.Fenced(new Position(5, 50), false, new BlockSet(), 0, 1L << 40));
         assertTrue(stage.resigned().orElseThrow().contains("rolled back"));
+    }
+
+    @Test
+    void aResyncDoesNotTrustChangesThatTheTargetNeverKnewToBeCommitted() {
+        Stage stage = Stage.reaching(List.of(A));
+        stage.pass(3000);
+        stage.taken(A);
+        stage.linkReturns(B);
+
+        stage.reply(
+                B, new MirrorReply.Fenced(new Position(1, 7), false, new BlockSet(), 5, 1L << 40));
+
+        assertEquals(5, Stage.only(stage.taken(A), MirrorRequest.ListChanged.class).after());
+        assertEquals(5, Stage.only(stage.taken(B), MirrorRequest.ListChanged.class).after());
     }
 }

@@ -1,5 +1,7 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.metadata.api.MetadataClient;
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -253,4 +255,34 @@ final class RolledBackServerTest {
             LockSupport.parkNanos(20_000_000);
         }
     }
+
+/** After an election the leader refuses the event until all peers have said that they know it. */
+@Test
+void aRolledBackDeviceStaysUnusedUntilItsRollbackIsRecorded() throws IOException {
+ cluster.createVolume(VOLUME, 8 << 20);
+ write("server-2", 1);
+ Path image = imageWhileStopped("server-1");
+ await(() -> cluster.inSync(VOLUME) == 3 && cluster.holder(VOLUME).isEmpty());
+ cluster.stop("server-1");
+ restore(image, "server-1");
+ AtomicInteger reports = new AtomicInteger();
+
+ cluster.start("server-1", client -> new RefusingFirstReports(client, reports));
+
+ await(() -> events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+ assertEquals(3, reports.get());
+}
+
+private record RefusingFirstReports(MetadataClient client, AtomicInteger reports) implements MetadataClient {
+ @Override
+ public Answer submit(Command command) {
+  return command instanceof Command.ReportRollback && reports.incrementAndGet() <= 2 ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "a peer has not answered") : client.submit(command);
+ }
+
+ @Override
+ public Answer ask(Query query) { return client.ask(query); }
+
+ @Override
+ public void close() { client.close(); }
+}
 }

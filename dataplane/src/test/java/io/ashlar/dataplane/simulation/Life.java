@@ -18,7 +18,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.ServerReport;
-
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -126,7 +125,7 @@ final class Life {
         rollbacks.check(member ->
                 Optional.ofNullable(mirrors.get(member.mirror()))
                         .map(mirror -> mirror.lacks(member.flushed()))
-                        .orElse(member.flushed().seq() > 0));
+                        .orElse(true));
     }
 
     void begin() {

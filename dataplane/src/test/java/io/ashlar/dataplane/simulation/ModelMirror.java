@@ -17,7 +17,6 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -189,7 +188,8 @@ final class ModelMirror {
     }
 
     StoredMirror stored() {
-        return new StoredMirror(id, label, standing, last, new BlockSet(stale), cuts);
+        return new StoredMirror(
+                id, label, standing, last, new BlockSet(stale), cuts, keptFrom() - 1);
     }
 
     /** Whether the record continues the journal. */

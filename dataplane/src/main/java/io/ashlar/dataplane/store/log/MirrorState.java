@@ -5,7 +5,6 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoredMirror;
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -88,6 +87,12 @@ final class MirrorState {
 
     StoredMirror stored() {
         return new StoredMirror(
-                row.id(), row.label(), row.standing(), last, new BlockSet(stale), past.cuts());
+                row.id(),
+                row.label(),
+                row.standing(),
+                last,
+                new BlockSet(stale),
+                past.cuts(),
+                floor);
     }
 }
