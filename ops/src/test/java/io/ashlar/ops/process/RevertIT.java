@@ -2,15 +2,24 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
+import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.attach.BulkClient;
-import java.util.Arrays;
-import java.util.Random;
+import io.ashlar.ops.report.VolumeReport;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Random;
 
 /** A volume goes back to a snapshot, and forward again to what it was until then. */
 @ExtendWith(OnSharedCluster.class)
@@ -18,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class RevertIT {
 
     private static final int SIZE = 8 << 20;
+    private static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static byte[] content(LocalCluster cluster, String name) {
         try (BulkClient client = cluster.attach("server-1", name)) {
@@ -51,5 +61,68 @@ class RevertIT {
         cluster.ashlar("volume", "grow", "data", "--size", "12MiB");
         cluster.ashlar("snapshot", "revert", reverted.get("before").asText(), "--yes", "--force");
         assertArrayEquals(Arrays.copyOf(tuesday, 12 << 20), content(cluster, "data"));
+    }
+
+    /** An override loses writes, as a power cut of all mirrors does (P5). */
+    @Test
+    void revertAndOverwriteWorkAfterALossAndClientsAreStillTold(
+            LocalCluster cluster, @TempDir Path store) {
+        cluster.ashlar("volume", "create", "data", "--size", "8MiB");
+        byte[] monday = new byte[SIZE];
+        Arrays.fill(monday, 0, 8192, (byte) 1);
+        try (BulkClient client = cluster.attach("server-1", "data")) {
+            client.write(0, monday, 0, 8192);
+            cluster.ashlar("snapshot", "create", "data@monday");
+            cluster.ashlar("backup", "create", "data@monday", "--store", store.toString());
+            client.write(1 << 20, monday, 0, 4096);
+            client.zero(0, 4096);
+            client.flush();
+            cluster.awaitInSync("data", LIMIT);
+            cluster.kill("server-3");
+            client.write(2 << 20, monday, 0, 4096);
+        }
+        cluster.kill("server-1");
+        cluster.kill("server-2");
+        cluster.restart("server-3");
+        VolumeReport lost =
+                cluster.await(
+                        "one server is alive",
+                        "data",
+                        LIMIT,
+                        volume ->
+                                volume.mirrors().stream()
+                                        .allMatch(mirror ->
+                                                mirror.serverState().equalsIgnoreCase("alive")
+                                                        == mirror.server().equals("server-3")));
+        long survivor =
+                lost.mirrors().stream()
+                        .filter(mirror -> mirror.server().equals("server-3"))
+                        .findFirst()
+                        .orElseThrow()
+                        .id();
+        cluster.ashlar(
+                "volume",
+                "override",
+                "data",
+                "--mirror",
+                Long.toString(survivor),
+                "--reason",
+                "test",
+                "--accept-loss");
+
+        cluster.ashlar("snapshot", "revert", "data@monday", "--yes", "--force");
+        try (BulkClient client = cluster.attach("server-3", "data")) {
+            assertArrayEquals(monday, client.read(0, SIZE));
+            client.zero(0, 4096);
+        }
+        cluster.ashlar("backup", "restore", "data", "--overwrite", "--store", store.toString());
+
+        try (BulkClient client = cluster.attach("server-3", "data")) {
+            assertArrayEquals(monday, client.read(0, SIZE));
+            StorageException told = assertThrows(StorageException.class, client::flush);
+            assertTrue(
+                    String.valueOf(told.getMessage()).contains("writes were lost"),
+                    told.toString());
+        }
     }
 }
