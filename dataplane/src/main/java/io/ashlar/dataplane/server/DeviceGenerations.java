@@ -15,10 +15,6 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -28,6 +24,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares each opened device with the generation that the tables have, and gives it the next one
@@ -90,13 +88,18 @@ final class DeviceGenerations {
         StoredGeneration before =
                 file.read().orElse(new StoredGeneration(registered, registered, false));
         StoredGeneration next = before.next(registered, random.nextLong());
-if (next.rolledBack()) { LOG.error("device {} was rolled back: it is an image from before the last start of this server. Its mirrors are not trusted, and are resynced from the other servers", directory); }
+        if (next.rolledBack()) {
+            LOG.error(
+                    "device {} was rolled back: it is an image from before the last start of this server. Its mirrors are not trusted, and are resynced from the other servers",
+                    directory);
+        }
         try {
             file.write(next);
             return new Opened(file, next);
         } catch (IOException e) {
-            if (next.rolledBack()) { return new Opened(file, next); // the next start finds the rollback again
- }
+            if (next.rolledBack()) {
+                return new Opened(file, next); // the next start finds the rollback again
+            }
             // A full file system must not keep the device from serving (P8).
             LOG.warn(
                     "device {} keeps its generation, because its file cannot be written: {}",
@@ -124,14 +127,14 @@ if (next.rolledBack()) { LOG.error("device {} was rolled back: it is an image fr
      */
     synchronized List<StoredMirror> quarantine(DeviceStore device, Path directory) {
         // 1. No takeover trusts the mirrors. 2. Nor do coordinators that serve already.
-reports.all(device.device());
-List<StoredMirror> suspects =
+        reports.all(device.device());
+        List<StoredMirror> suspects =
                 device.recovered().stream().map(StoredMirror::asSuspect).toList();
         suspects.stream()
                 .map(mirror -> persist(device, mirror))
                 .toList()
                 .forEach(DeviceGenerations::await);
-        
+
         Opened state = of(device.device());
         try {
             state.file().write(state.stored().reported());

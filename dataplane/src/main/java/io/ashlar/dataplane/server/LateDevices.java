@@ -4,13 +4,11 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Command.OfferedDevice;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes in devices whose disks are mounted late. The cluster is asked first: what lies on a disk
@@ -38,15 +36,21 @@ final class LateDevices {
     }
 
     /**
- * Takes in devices that are open, but cannot be used before the metadata group has answered. What
- * fails now is tried again by {@link #look}.
- */
-void admit(List<LogStore> open) {
- waiting.addAll(open);
- try { if (!open.isEmpty()) { look(); } } catch (StorageException e) { LOG.warn("{}", e.getMessage()); }
-}
+     * Takes in devices that are open, but cannot be used before the metadata group has answered.
+     * What fails now is tried again by {@link #look}.
+     */
+    void admit(List<LogStore> open) {
+        waiting.addAll(open);
+        try {
+            if (!open.isEmpty()) {
+                look();
+            }
+        } catch (StorageException e) {
+            LOG.warn("{}", e.getMessage());
+        }
+    }
 
-/** Whether any is yet to come; on the thread that looks. */
+    /** Whether any is yet to come; on the thread that looks. */
     boolean awaitsAny() {
         return !waiting.isEmpty() || devices.lacksAny();
     }

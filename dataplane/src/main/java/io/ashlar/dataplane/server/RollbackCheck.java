@@ -5,16 +5,14 @@ import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.model.InSyncMirror;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares this server's mirrors with the flushed positions in the tables, so that a rolled-back
@@ -74,8 +72,10 @@ final class RollbackCheck {
         List<DeviceStore> devices = List.copyOf(hosted.all());
         long listed = 0;
         for (DeviceStore device : devices) {
-            if (reports.unsupported(device.device())) { break; }
-RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
+            if (reports.unsupported(device.device())) {
+                break;
+            }
+            RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
             listed += walk.listed();
             if (walk.reported() > 0) {
                 LOG.error(

@@ -38,10 +38,6 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
@@ -59,6 +55,8 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A storage server: mirrors on its devices, volumes that it coordinates, and the front end through
@@ -192,7 +190,7 @@ public final class StorageServer implements AutoCloseable {
                             placements);
                     hosted.add(store); // not before: a shard would take its mirrors for new
                 };
-        
+
         Notices notices = new Notices();
         Upkeep upkeep =
                 new Upkeep(
@@ -292,7 +290,7 @@ public final class StorageServer implements AutoCloseable {
                         all -> registration.offer(generations.advance(all)),
                         host.andThen(watch).andThen(_ -> checkRollbacks.run()));
         late.admit(rolledBack);
-chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
+        chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
     }
 
     /**

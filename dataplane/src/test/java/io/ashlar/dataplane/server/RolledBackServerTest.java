@@ -1,7 +1,5 @@
 package io.ashlar.dataplane.server;
 
-import io.ashlar.metadata.api.MetadataClient;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,6 +13,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.NewsKind;
@@ -22,13 +21,6 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -38,9 +30,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Operators restore images of machines and devices, and clone machines. */
 @Timeout(180)
@@ -256,33 +254,43 @@ final class RolledBackServerTest {
         }
     }
 
-/** After an election the leader refuses the event until all peers have said that they know it. */
-@Test
-void aRolledBackDeviceStaysUnusedUntilItsRollbackIsRecorded() throws IOException {
- cluster.createVolume(VOLUME, 8 << 20);
- write("server-2", 1);
- Path image = imageWhileStopped("server-1");
- await(() -> cluster.inSync(VOLUME) == 3 && cluster.holder(VOLUME).isEmpty());
- cluster.stop("server-1");
- restore(image, "server-1");
- AtomicInteger reports = new AtomicInteger();
+    /**
+     * After an election the leader refuses the event until all peers have said that they know it.
+     */
+    @Test
+    void aRolledBackDeviceStaysUnusedUntilItsRollbackIsRecorded() throws IOException {
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-2", 1);
+        Path image = imageWhileStopped("server-1");
+        await(() -> cluster.inSync(VOLUME) == 3 && cluster.holder(VOLUME).isEmpty());
+        cluster.stop("server-1");
+        restore(image, "server-1");
+        AtomicInteger reports = new AtomicInteger();
 
- cluster.start("server-1", client -> new RefusingFirstReports(client, reports));
+        cluster.start("server-1", client -> new RefusingFirstReports(client, reports));
 
- await(() -> events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
- assertEquals(3, reports.get());
-}
+        await(() ->
+                events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+        assertEquals(3, reports.get());
+    }
 
-private record RefusingFirstReports(MetadataClient client, AtomicInteger reports) implements MetadataClient {
- @Override
- public Answer submit(Command command) {
-  return command instanceof Command.ReportRollback && reports.incrementAndGet() <= 2 ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "a peer has not answered") : client.submit(command);
- }
+    private record RefusingFirstReports(MetadataClient client, AtomicInteger reports)
+            implements MetadataClient {
+        @Override
+        public Answer submit(Command command) {
+            return command instanceof Command.ReportRollback && reports.incrementAndGet() <= 2
+                    ? new Answer.Rejected(ErrorCode.WRONG_VERSION, "a peer has not answered")
+                    : client.submit(command);
+        }
 
- @Override
- public Answer ask(Query query) { return client.ask(query); }
+        @Override
+        public Answer ask(Query query) {
+            return client.ask(query);
+        }
 
- @Override
- public void close() { client.close(); }
-}
+        @Override
+        public void close() {
+            client.close();
+        }
+    }
 }
