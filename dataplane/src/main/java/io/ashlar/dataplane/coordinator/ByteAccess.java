@@ -8,7 +8,6 @@ import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.dataplane.volume.Together;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -7,7 +7,6 @@ import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.FlushedPosition;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

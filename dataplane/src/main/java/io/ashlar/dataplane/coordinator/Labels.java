@@ -3,7 +3,6 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

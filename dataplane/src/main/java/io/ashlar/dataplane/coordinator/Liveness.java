@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
 import io.ashlar.common.id.ServerId;
-
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

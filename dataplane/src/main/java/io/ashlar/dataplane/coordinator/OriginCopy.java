@@ -4,7 +4,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
-
 import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -8,7 +8,6 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -24,7 +24,6 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

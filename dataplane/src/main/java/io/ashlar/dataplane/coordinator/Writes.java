@@ -10,7 +10,6 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,6 @@ package io.ashlar.dataplane.journal;
 
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Payload;
-
 import java.util.List;
 
 /**

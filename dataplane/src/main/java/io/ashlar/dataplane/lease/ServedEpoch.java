@@ -23,7 +23,6 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

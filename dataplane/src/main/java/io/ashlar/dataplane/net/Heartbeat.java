@@ -3,7 +3,6 @@ package io.ashlar.dataplane.net;
 import io.ashlar.common.time.Grid;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -5,10 +5,6 @@ import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.metadata.model.DeviceGeneration;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +14,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file {@code generation} in a device's directory: one line of text (FORMAT.md). */
 final class GenerationFile {

@@ -9,11 +9,9 @@ import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
 import io.ashlar.metadata.model.Holder;
-
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.List;
 
 /** Hands what other servers ask to the shards of the mirrors and volumes that they ask for. */
 final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {

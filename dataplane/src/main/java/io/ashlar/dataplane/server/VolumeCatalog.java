@@ -24,7 +24,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,13 +9,11 @@ import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.LinkHandler;
 import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.net.PeerTarget;
-
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import java.util.HashMap;
-import java.util.Map;
 
 /** A shard's links to the servers of the volumes that it coordinates. On the shard's loop. */
 final class Links {

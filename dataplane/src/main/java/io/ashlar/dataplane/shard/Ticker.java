@@ -4,7 +4,6 @@ import io.ashlar.common.metrics.Latency;
 import io.ashlar.common.time.Grid;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.netty.channel.EventLoop;
-
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

@@ -4,7 +4,6 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -4,7 +4,6 @@ import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.VolumeId;
-
 import java.util.Optional;
 
 /**

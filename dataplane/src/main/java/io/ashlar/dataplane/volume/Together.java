@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.volume;
 
 import io.ashlar.common.error.ErrorCode;
-
 import java.util.function.Consumer;
 
 /**

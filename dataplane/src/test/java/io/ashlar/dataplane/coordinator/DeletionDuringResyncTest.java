@@ -3,7 +3,6 @@ package io.ashlar.dataplane.coordinator;
 import static io.ashlar.dataplane.coordinator.Stage.A;
 import static io.ashlar.dataplane.coordinator.Stage.B;
 import static io.ashlar.dataplane.coordinator.Stage.only;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
@@ -16,11 +15,9 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.metadata.model.SnapshotGroup;
-
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
 
 /**
  * A source that drops a deleted snapshot during a resync leaves its old versions out of the pages.

@@ -2,13 +2,11 @@ package io.ashlar.dataplane.coordinator;
 
 import static io.ashlar.dataplane.coordinator.Stage.A;
 import static io.ashlar.dataplane.coordinator.Stage.B;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** A busy server keeps its mirrors in sync; a dead or frozen one loses them in time. */
 final class FailureDetectorTest {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.ServerId;
-
 import org.junit.jupiter.api.Test;
 
 /** The time that a loop has run, and the silence of servers in that time. */

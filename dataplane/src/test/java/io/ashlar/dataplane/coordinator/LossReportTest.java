@@ -2,7 +2,6 @@ package io.ashlar.dataplane.coordinator;
 
 import static io.ashlar.dataplane.coordinator.Stage.A;
 import static io.ashlar.dataplane.coordinator.Stage.B;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,11 +16,9 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.volume.Reply;
 import io.ashlar.metadata.api.Command;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 
 /** Only a client's flush reports lost writes (P5). The volume is a clone of an empty snapshot. */
 final class LossReportTest implements BlockSource {

@@ -33,7 +33,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

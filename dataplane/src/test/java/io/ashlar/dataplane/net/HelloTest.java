@@ -15,11 +15,6 @@ import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.RandomMessages;
 import io.ashlar.dataplane.net.wire.Refusal;
 import io.ashlar.dataplane.net.wire.WireCodec;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -28,6 +23,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Who is let in, and what strangers and noise can do: nothing. */
 @Timeout(60)

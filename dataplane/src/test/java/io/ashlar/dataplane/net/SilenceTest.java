@@ -13,11 +13,6 @@ import io.ashlar.dataplane.net.wire.Frames;
 import io.ashlar.dataplane.net.wire.Hello;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.net.wire.RandomMessages;
-
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -25,6 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Links whose peer's kernel still answers and whose peer does not. */
 @Timeout(60)

@@ -7,15 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.metadata.model.DeviceGeneration;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Which states of a device's file count as a rollback (H34). */
 final class DeviceGenerationsTest {

@@ -12,11 +12,9 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.FlushedPosition;
-
-import org.junit.jupiter.api.Test;
-
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** Reports of flushes stay few, and none is lost to a failing metadata group. */
 final class FlushReportsTest implements MetadataClient {

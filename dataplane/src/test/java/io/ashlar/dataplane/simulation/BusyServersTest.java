@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.model.ExtentRow;
-
 import org.junit.jupiter.api.Test;
 
 /** Whole clusters whose servers are only late: no in-sync set changes. */

@@ -9,7 +9,6 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
-
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.EnumMap;

@@ -16,7 +16,6 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToHolder;
 import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.model.Origin;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

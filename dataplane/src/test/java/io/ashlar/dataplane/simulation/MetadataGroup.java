@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.table.TablesView;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -10,7 +10,6 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.dataplane.store.StoredMirror;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

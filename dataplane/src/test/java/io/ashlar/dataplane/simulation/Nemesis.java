@@ -4,7 +4,6 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
-
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

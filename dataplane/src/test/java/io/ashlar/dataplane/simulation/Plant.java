@@ -19,7 +19,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
-
 import java.util.List;
 import java.util.function.Consumer;
 

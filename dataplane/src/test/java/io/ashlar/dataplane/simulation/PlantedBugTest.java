@@ -3,10 +3,9 @@ package io.ashlar.dataplane.simulation;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-
-import java.util.Objects;
 
 /**
  * The checkers can fail: each planted bug is found by its stored seed, which is clean without it.

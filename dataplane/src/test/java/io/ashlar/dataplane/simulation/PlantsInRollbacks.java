@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.InSyncMirror;
-
 import java.util.List;
 
 /** Bugs in how images and clones of machines are recognized. */

@@ -7,7 +7,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.InSyncMirror;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,6 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeviceGeneration;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -10,7 +10,6 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;

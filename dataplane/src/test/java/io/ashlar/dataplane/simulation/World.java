@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -22,7 +22,6 @@ import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

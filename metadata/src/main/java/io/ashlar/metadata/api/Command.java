@@ -17,7 +17,6 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

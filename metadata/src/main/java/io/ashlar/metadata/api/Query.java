@@ -7,7 +7,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
-
 import java.util.Optional;
 import java.util.UUID;
 

@@ -22,7 +22,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Tables;
-
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,6 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.List;
 
 /**

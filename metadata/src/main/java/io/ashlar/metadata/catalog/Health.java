@@ -6,7 +6,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.Set;
 import java.util.TreeSet;
 

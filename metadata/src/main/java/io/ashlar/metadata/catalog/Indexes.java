@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Table;
 import io.ashlar.metadata.table.Tables;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

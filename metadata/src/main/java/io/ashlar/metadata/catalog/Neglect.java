@@ -7,7 +7,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;

@@ -12,7 +12,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.ArrayList;
 import java.util.List;
 

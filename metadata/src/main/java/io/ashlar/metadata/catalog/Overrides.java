@@ -16,7 +16,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.Optional;
 
 /** Applies operators' overrides (PROTOCOL.md, "Overrides"; P6). */

@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.TablesView;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -21,7 +21,6 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

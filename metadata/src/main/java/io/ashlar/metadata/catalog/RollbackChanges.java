@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;

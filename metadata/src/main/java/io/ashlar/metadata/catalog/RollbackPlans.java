@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -16,7 +16,6 @@ import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

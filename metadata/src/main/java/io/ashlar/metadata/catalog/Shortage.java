@@ -9,7 +9,6 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

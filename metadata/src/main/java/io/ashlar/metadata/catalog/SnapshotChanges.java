@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.List;
 import java.util.Optional;
 

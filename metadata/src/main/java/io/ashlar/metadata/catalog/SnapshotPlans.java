@@ -18,7 +18,6 @@ import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

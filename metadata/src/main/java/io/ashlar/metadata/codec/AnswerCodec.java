@@ -13,7 +13,6 @@ import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.proto.Requests;
-
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;

@@ -8,7 +8,6 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.proto.Requests;
-
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

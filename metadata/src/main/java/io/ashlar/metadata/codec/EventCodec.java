@@ -9,7 +9,6 @@ import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.Stamped;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.proto.Events;
-
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 

@@ -1,7 +1,6 @@
 package io.ashlar.metadata.codec;
 
 import io.ashlar.metadata.proto.Requests;
-
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

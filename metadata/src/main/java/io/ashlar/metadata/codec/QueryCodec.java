@@ -8,7 +8,6 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.proto.Requests;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;

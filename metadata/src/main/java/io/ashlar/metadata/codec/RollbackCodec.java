@@ -8,7 +8,6 @@ import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.proto.Rows;
-
 import java.util.List;
 
 /** The values by which rolled-back devices and mirrors are recognized. */

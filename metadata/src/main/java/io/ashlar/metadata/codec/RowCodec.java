@@ -30,7 +30,6 @@ import io.ashlar.metadata.model.SparedIds;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.proto.Rows;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,6 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

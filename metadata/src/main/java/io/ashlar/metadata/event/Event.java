@@ -27,7 +27,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -3,7 +3,6 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

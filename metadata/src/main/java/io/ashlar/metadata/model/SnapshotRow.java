@@ -2,7 +2,6 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.raft;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
@@ -14,9 +16,6 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.MemoizedSupplier;
-
-import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Ratis' gRPC with {@link CarefulSender}s and {@link SyncedAnswers}. Ratis makes one by the name of

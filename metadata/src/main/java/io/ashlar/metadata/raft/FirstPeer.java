@@ -9,9 +9,6 @@ import io.ashlar.metadata.catalog.TableCopy;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.store.LiveTables;
-
-import org.apache.ratis.server.protocol.TermIndex;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /**
  * The directory of a peer that begins a group with tables from elsewhere: an export, or what the

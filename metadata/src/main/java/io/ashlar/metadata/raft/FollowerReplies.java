@@ -1,11 +1,10 @@
 package io.ashlar.metadata.raft;
 
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.jspecify.annotations.Nullable;
-
-import java.util.Optional;
 
 /**
  * Matches one follower's replies to the requests of one leader term. Thread-safe; time is passed

@@ -1,14 +1,12 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
-
+import java.util.List;
+import java.util.UUID;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-
-import java.util.List;
-import java.util.UUID;
 
 /**
  * What Raft calls the group and its peers. Both follow from addresses alone, because addresses are

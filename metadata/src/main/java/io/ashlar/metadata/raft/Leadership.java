@@ -6,7 +6,6 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.table.TablesView;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

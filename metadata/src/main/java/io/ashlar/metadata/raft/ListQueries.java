@@ -1,9 +1,6 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.metadata.api.Query;
-
-import org.apache.ratis.protocol.exceptions.ReadException;
-
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -11,6 +8,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.exceptions.ReadException;
 
 /**
  * Runs the queries that scan tables on a few threads of their own, so that leases and heartbeats

@@ -1,9 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 
 /**
  * One file of a Raft log, as Ratis writes it: a header; of each entry its length as a varint, the

@@ -8,16 +8,14 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
 import io.ashlar.metadata.store.LiveTables;
-
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.storage.RaftStorage.StartupOption;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.ServerSocket;
 import java.util.Optional;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
 /**
  * One peer of the metadata group. Several may run in one process, each on its own directory and

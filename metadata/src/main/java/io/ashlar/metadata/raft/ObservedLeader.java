@@ -1,5 +1,7 @@
 package io.ashlar.metadata.raft;
 
+import java.util.List;
+import java.util.function.BiConsumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -7,9 +9,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
-
-import java.util.List;
-import java.util.function.BiConsumer;
 
 /** Ratis' leader state with a listener for followers' replies, which a sender cannot override. */
 record ObservedLeader(LeaderState leader, BiConsumer<LogAppender, AppendEntriesReplyProto> listener)

@@ -1,5 +1,7 @@
 package io.ashlar.metadata.raft;
 
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
@@ -8,9 +10,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.jspecify.annotations.Nullable;
-
-import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** Offers {@link ByteStreams} on the port of Ratis, with its TLS. */
 final class OwnService implements ServerCallExecutorSupplier {

@@ -3,7 +3,6 @@ package io.ashlar.metadata.raft;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotGroup;
-
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -6,7 +6,6 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.FileTree;
 import io.ashlar.common.file.UnusableDirectory;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

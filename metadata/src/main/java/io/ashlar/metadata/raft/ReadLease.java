@@ -1,10 +1,5 @@
 package io.ashlar.metadata.raft;
 
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
-import org.apache.ratis.server.RaftServer.Division;
-
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -14,6 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
 
 /**
  * Confirms for each read that this peer still leads: a majority has accepted a request of its term

@@ -10,11 +10,6 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.codec.LogMark;
 import io.ashlar.metadata.codec.MarkCodec;
 import io.ashlar.metadata.codec.MarkCodec.Trailer;
-
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How far a server has seen the metadata tables come: the newest committed entry that a reply told

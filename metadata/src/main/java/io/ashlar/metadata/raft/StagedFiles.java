@@ -1,7 +1,6 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.file.FileTree;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

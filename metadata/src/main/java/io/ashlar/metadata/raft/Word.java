@@ -1,10 +1,9 @@
 package io.ashlar.metadata.raft;
 
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
-
 import java.util.List;
 import java.util.Set;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 
 /** What a metadata peer says of the group. */
 sealed interface Word {

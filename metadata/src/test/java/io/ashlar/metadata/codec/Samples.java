@@ -56,7 +56,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

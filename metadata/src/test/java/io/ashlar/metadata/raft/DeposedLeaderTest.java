@@ -1,7 +1,6 @@
 package io.ashlar.metadata.raft;
 
 import static io.ashlar.metadata.catalog.Cluster.register;
-
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +9,10 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.Reply;
-
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -23,11 +25,6 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** A leader that no majority follows any more answers no read. */
 class DeposedLeaderTest {

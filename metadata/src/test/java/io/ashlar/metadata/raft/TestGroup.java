@@ -3,11 +3,6 @@ package io.ashlar.metadata.raft;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
-
-import org.apache.ratis.server.RaftServer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -29,6 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Three metadata peers in this process, on free ports. */
 final class TestGroup implements AutoCloseable {

@@ -3,7 +3,6 @@ package io.ashlar.ops.attach;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.time.Backoff;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,7 +7,6 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.attach.BulkClient;
-
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

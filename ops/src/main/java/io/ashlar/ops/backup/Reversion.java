@@ -2,7 +2,6 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.ops.attach.BulkClient;
-
 import java.util.Arrays;
 
 /** Gives a volume back what an earlier snapshot shows, where it has changed since. */

@@ -6,7 +6,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
-
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -22,18 +22,15 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ExportReport;
 import io.ashlar.ops.report.VerifyReport;
 import io.ashlar.ops.tables.Survey;
-
-import org.jspecify.annotations.Nullable;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code ashlar device ...}: what is done at the machine that has the device. */
 @Command(

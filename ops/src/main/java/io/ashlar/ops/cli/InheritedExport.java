@@ -10,7 +10,6 @@ import io.ashlar.dataplane.store.log.BadBlock;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.ops.report.ExportReport;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;

@@ -20,18 +20,15 @@ import io.ashlar.ops.report.LeadReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.report.SurvivorReport;
 import io.ashlar.ops.tables.TableText;
-
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 
 /** {@code ashlar metadata}: the daemon of one metadata peer, and changes of the group. */
 @Command(

@@ -19,7 +19,6 @@ import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.DeviceReport;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.report.ExportReport;
-
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;

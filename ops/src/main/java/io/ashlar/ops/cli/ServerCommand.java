@@ -26,16 +26,14 @@ import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.daemon.ServerProcess;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.ServersReport;
-
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code ashlar server}: the daemon, and the list of all servers. */
 @Command(

@@ -14,7 +14,6 @@ import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.report.SnapshotDiffReport;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -17,7 +17,6 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.OverrideReport;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

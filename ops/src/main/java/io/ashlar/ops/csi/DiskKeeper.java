@@ -4,14 +4,12 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives a device another connection whenever one dies, in a thread of its own. */
 final class DiskKeeper {

@@ -9,12 +9,10 @@ import io.ashlar.dataplane.server.StorageServer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.metadata.raft.SharedRegistries;
-
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A storage server with what it borrows: its metadata client and the export of its metrics. */
 public final class ServerProcess implements AutoCloseable {

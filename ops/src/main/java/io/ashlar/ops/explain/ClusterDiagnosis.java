@@ -3,7 +3,6 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.VolumeView;
-
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -3,7 +3,6 @@ package io.ashlar.ops.explain;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
-
 import java.util.List;
 import java.util.Optional;
 

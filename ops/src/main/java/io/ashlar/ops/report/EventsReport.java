@@ -2,7 +2,6 @@ package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.metadata.model.NewsRow;
-
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

@@ -1,7 +1,6 @@
 package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
-
 import java.util.List;
 
 /**

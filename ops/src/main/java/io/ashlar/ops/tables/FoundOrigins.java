@@ -1,7 +1,6 @@
 package io.ashlar.ops.tables;
 
 import io.ashlar.metadata.model.Origin;
-
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -9,7 +9,6 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.tables.Inventory.Found;
 import io.ashlar.ops.tables.ServerWords.CutWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
-
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -29,7 +29,6 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.tables.FoundVolume.FoundExtent;
 import io.ashlar.ops.tables.Inventory.Found;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
-
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

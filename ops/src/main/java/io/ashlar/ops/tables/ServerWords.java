@@ -1,11 +1,9 @@
 package io.ashlar.ops.tables;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
-
 import java.util.List;
 import java.util.UUID;
 

@@ -8,12 +8,10 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.ops.attach.LinkKeeper.Offer;
 import io.ashlar.ops.attach.LinkKeeper.Resize;
 import io.ashlar.ops.attach.LinkKeeper.Wait;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class LinkKeeperTest {
 

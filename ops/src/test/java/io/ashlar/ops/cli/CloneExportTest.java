@@ -27,11 +27,6 @@ import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.ops.report.ExportReport;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +36,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Volume 5 is a clone of snapshot 4 of volume 3, which is a clone of snapshot 2 of volume 1. */
 final class CloneExportTest {

@@ -3,11 +3,9 @@ package io.ashlar.ops.csi;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.time.Backoff;
-
-import org.junit.jupiter.api.Test;
-
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 
 class DiskKeeperTest {
 

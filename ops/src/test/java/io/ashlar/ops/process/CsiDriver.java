@@ -9,7 +9,6 @@ import io.ashlar.ops.csi.message.AccessMode;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.Capability.Access;
 import io.ashlar.ops.csi.message.Messages;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,10 @@
 package io.ashlar.ops.process;
 
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /**
  * {@code ops/guest-test}: virtual machines and other clients stay attached while their servers are

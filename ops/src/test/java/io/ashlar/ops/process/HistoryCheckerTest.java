@@ -2,10 +2,9 @@ package io.ashlar.ops.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import org.junit.jupiter.api.Test;
-
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 
 /**
  * The checkers of clients' histories find what they should; their tests are in Python, as they are.

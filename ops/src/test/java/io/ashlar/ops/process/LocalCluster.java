@@ -3,7 +3,6 @@ package io.ashlar.ops.process;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.metadata.api.Answer;
@@ -16,7 +15,6 @@ import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.report.VolumeReport;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

@@ -1,9 +1,8 @@
 package io.ashlar.ops.process;
 
-import org.junit.jupiter.api.Test;
-
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 
 /** Runs the Python tests of the model behind {@code ops/faults mixed}. */
 class MixedModelTest {

@@ -24,10 +24,6 @@ import io.ashlar.ops.tables.Rebuild.Missing;
 import io.ashlar.ops.tables.ServerWords.CutWords;
 import io.ashlar.ops.tables.ServerWords.DeviceWords;
 import io.ashlar.ops.tables.ServerWords.MirrorWords;
-
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +31,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tables from what devices say, and the questions where they do not say enough. */
 class RebuildTest {

@@ -4,7 +4,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.block.Checksum;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-
 import java.nio.ByteBuffer;
 
 /**

@@ -10,7 +10,6 @@ import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
 import io.ashlar.metadata.model.EpochStart;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

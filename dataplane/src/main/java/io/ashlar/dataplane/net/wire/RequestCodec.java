@@ -14,7 +14,6 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
-
 import java.util.List;
 import java.util.Optional;
 

@@ -10,7 +10,6 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.dataplane.message.ToPeer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-
 import java.nio.BufferUnderflowException;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -6,7 +6,6 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
-
 import java.util.Optional;
 
 /**

@@ -4,7 +4,6 @@ import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.Lineage;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,7 +6,6 @@ import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
-
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;

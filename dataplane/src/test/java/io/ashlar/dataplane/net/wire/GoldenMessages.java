@@ -34,7 +34,6 @@ import io.ashlar.dataplane.store.Roster;
 import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.metadata.model.EpochStart;
-
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

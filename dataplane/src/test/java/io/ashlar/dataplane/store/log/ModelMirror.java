@@ -8,7 +8,6 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreRequest;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
