@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ashlar.common.config.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -52,7 +53,41 @@ class PackageIT {
                 }
                 check("removed and installed again", writer);
             }
+            obeysThePolicyAtAnUpgrade(machines);
+            purgeKeepsKeys(machines);
         }
+    }
+
+    /** The start-up cache was made on the builder's processor; Nehalem has no AVX. */
+    @Test
+    void startsOnAProcessorOlderThanItsBuilders() {
+        Program.require("qemu-x86_64", "qemu-user");
+        boolean arm = System.getProperty("os.arch").equals("aarch64");
+        String printed =
+                Program.run(
+                        LIMIT,
+                        "package/emulate",
+                        "start",
+                        DebianPackage.current().toString(),
+                        arm ? "qemu-aarch64" : "qemu-x86_64",
+                        "-cpu",
+                        arm ? "cortex-a53" : "Nehalem");
+        assertTrue(printed.contains("ashlar " + Version.CURRENT), printed);
+    }
+
+    private static void obeysThePolicyAtAnUpgrade(Machines machines) {
+        String started = "systemctl show --property InvocationID,Job ashlar-metadata ashlar-server";
+        String before = machines.run(1, started);
+        machines.run(1, "printf '#!/bin/sh\\nexit 101\\n' >policy-rc.d");
+        machines.run(1, "install policy-rc.d /usr/sbin");
+        machines.run(1, "dpkg --install ashlar_*.deb && rm /usr/sbin/policy-rc.d");
+        assertEquals(before, machines.run(1, started));
+    }
+
+    private static void purgeKeepsKeys(Machines machines) {
+        machines.run(1, "echo secret >/etc/ashlar/master.key && apt purge -y ashlar");
+        assertEquals("master.key\n", machines.run(1, "ls /etc/ashlar"));
+        machines.run(1, "test -d /var/lib/ashlar/server");
     }
 
     private static void install(Machines machines, Path debian) {
@@ -110,13 +145,16 @@ class PackageIT {
         machines.run(1, "test -s /usr/lib/ashlar/licences/LGPL-2.1.txt");
         machines.run(1, "systemctl is-active ashlar-metadata ashlar-server");
         machines.run(1, "test \"$(stat -c %U /var/lib/ashlar/server)\" = ashlar");
+        machines.run(1, "! test -e /bin/kill && systemctl reload ashlar-metadata ashlar-server");
+        machines.run(1, "systemctl show --property Wants ashlar-attach@demo | grep remote-fs-pre");
     }
 
     /** And answers Prometheus from then on: its exporter needs more of Java than all else. */
     private static void removeAndInstall(Machines machines, int machine) {
         machines.run(machine, "apt remove -y ashlar");
         machines.run(machine, "echo metrics = 127.0.0.1:9500 >>/etc/ashlar/metadata.conf");
-        machines.run(machine, "! pgrep java && ! command -v ashlar && ls /var/lib/ashlar/server");
+        machines.run(machine, "! grep -sx java /proc/[0-9]*/comm | grep java");
+        machines.run(machine, "! command -v ashlar && ls /var/lib/ashlar/server");
         machines.run(machine, "apt install ./ashlar_*.deb");
         machines.run(machine, "systemctl enable --now --no-block ashlar-metadata ashlar-server");
         awaitRedundancy(machines, machine);
