@@ -41,7 +41,11 @@ final class Images {
     }
 
     private void restore(Server server, ModelDevice image) {
+        if (!image.device().equals(server.device().device())) {
+            return;
+        }
         if (!mayReplace(server, image)) {
+            nemesis.later(Nanos.millis(200), () -> restore(server, image));
             return;
         }
         boolean beforeLastStart = image.generation().own().number() < registered(server).number();

@@ -28,7 +28,7 @@ final class Sides {
             return;
         }
         underway = true;
-        split(draw(coordinator), false);
+        split(chance.oneIn(2) ? withItsMirrors(coordinator) : draw(coordinator), false);
         long first = chance.between(Nanos.millis(2600), Nanos.seconds(6));
         long second = first + chance.between(Nanos.millis(200), Nanos.seconds(3));
         long end = second + chance.between(Nanos.millis(200), Nanos.seconds(2));
@@ -44,6 +44,18 @@ final class Sides {
                     split(Set.of(), false);
                     underway = false;
                 });
+    }
+
+    /** It then serves on while another server has the lease and reaches no mirror (H4). */
+    private Set<Server> withItsMirrors(Server coordinator) {
+        Set<Server> side = new HashSet<>(Set.of(coordinator));
+        world.tenures().stream()
+                .filter(tenure -> tenure.server() == coordinator)
+                .limit(1)
+                .flatMap(tenure -> tenure.volume().extents().stream())
+                .flatMap(extent -> world.row(extent).inSync().stream())
+                .forEach(mirror -> side.add(world.server(world.location(mirror).server())));
+        return side;
     }
 
     private Set<Server> draw(Server coordinator) {
