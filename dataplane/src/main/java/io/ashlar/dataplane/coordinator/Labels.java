@@ -62,7 +62,9 @@ final class Labels {
         extent.label = extent.label.withLineage(lineage);
         for (Peer peer : extent.peers()) {
             if (peer.ready()) {
-                extent.send(peer, new MirrorRequest.Fence(peer.device(), extent.label, false));
+                // By this flag a mirror outside the in-sync set knows to keep its lineage.
+                boolean mayCreate = !extent.member(peer);
+                extent.send(peer, new MirrorRequest.Fence(peer.device(), extent.label, mayCreate));
             }
         }
     }

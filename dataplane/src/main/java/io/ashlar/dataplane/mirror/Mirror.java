@@ -14,6 +14,7 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.SessionNumber;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
@@ -171,13 +172,13 @@ public final class Mirror {
 
     private void onFence(long link, ToMirror message, MirrorRequest.Fence fence) {
         long epoch = message.epoch();
-        PendingFence asked = new PendingFence(epoch, message.conn(), link, fence.label());
+        PendingFence asked = new PendingFence(epoch, message.conn(), link, labelToStore(fence));
         if (epoch < highestSeen() || isOfAnotherHolder(asked)) {
             refuse(link, message);
             return;
         }
         if (session.is(epoch, message.conn(), link)) {
-            relabel(fence.label());
+            relabel(asked.label());
         } else if (supersedes(asked)) {
             if (!exists() && !fence.mayCreate()) {
                 answer(
@@ -194,6 +195,18 @@ public final class Mirror {
             pending = asked;
             admitIfDue();
         }
+    }
+
+    /**
+     * A mirror outside the in-sync set may lack the blocks that its volume has copied from an
+     * origin. It keeps its lineage until it is fenced as a member.
+     */
+    private MirrorLabel labelToStore(MirrorRequest.Fence fence) {
+        MirrorLabel stored = label;
+        boolean inherits = fence.label().lineage().flatMap(Lineage::origin).isPresent();
+        return stored != null && fence.mayCreate() && !inherits
+                ? fence.label().withLineage(stored.lineage())
+                : fence.label();
     }
 
     /**

@@ -15,6 +15,7 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.SessionNumber;
 import io.ashlar.dataplane.message.Timing;
 import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.Test;
 final class MirrorTest implements MirrorPort {
 
     private static final MirrorId ID = new MirrorId(1);
-    private static final MirrorRequest FENCE =
+    private static final MirrorRequest.Fence FENCE =
             new MirrorRequest.Fence(
                     new DeviceId(new UUID(1, 1)),
                     new MirrorLabel(
@@ -50,6 +51,7 @@ final class MirrorTest implements MirrorPort {
     private static final long SECOND = sessionOf(0x0bad_cafe_8765_4321L);
 
     private final Map<Long, MirrorReply> heard = new HashMap<>();
+    private Optional<Lineage> stored = Optional.empty();
     private final Mirror mirror = Mirror.absent(ID, Timing.DEFAULT, this);
 
     private static long sessionOf(long nonce) {
@@ -79,6 +81,22 @@ final class MirrorTest implements MirrorPort {
         assertEquals(new MirrorReply.Refused(6), ask(6, FIRST + 2, FENCE));
     }
 
+    private Lineage storedAfterFence(long epoch, Lineage lineage, boolean member) {
+        MirrorLabel label = FENCE.label().withLineage(Optional.of(lineage));
+        MirrorRequest fence = new MirrorRequest.Fence(FENCE.device(), label, !member);
+        mirror.received(FIRST, new ToMirror(ID, epoch, FIRST, fence));
+        return stored.orElseThrow();
+    }
+
+    @Test
+    void aLaggingMirrorOfACloneKeepsItsOriginUntilItIsAMember() {
+        Lineage clone = new Lineage(2, 3, 1, Long.MAX_VALUE);
+        assertEquals(clone, storedAfterFence(5, clone, false));
+        assertEquals(clone, storedAfterFence(5, Lineage.NONE, false), "within the session");
+        assertEquals(clone, storedAfterFence(6, Lineage.NONE, false), "in a new session");
+        assertEquals(Lineage.NONE, storedAfterFence(7, Lineage.NONE, true));
+    }
+
     @Override
     public long now() {
         return 0;
@@ -91,6 +109,9 @@ final class MirrorTest implements MirrorPort {
 
     @Override
     public void submit(StoreRequest request, Consumer<StoreAnswer> answer) {
+        if (request instanceof StoreRequest.Create create) {
+            stored = create.label().lineage();
+        }
         answer.accept(new StoreAnswer.Done());
     }
 
