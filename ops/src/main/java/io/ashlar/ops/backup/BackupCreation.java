@@ -63,7 +63,7 @@ final class BackupCreation {
             }
             try (packs) {
                 store.label(labelled);
-                Place root = send(base(earlier));
+                Place root = send(base(earlier), smallestSize(earlier));
                 lock.check();
                 Backup backup = describe(name, root);
                 store.add(backup);
@@ -82,7 +82,15 @@ final class BackupCreation {
                 .max(Comparator.comparingLong(Backup::snapshotId));
     }
 
-    private Place send(Optional<Backup> base) {
+    /** Of this snapshot and the backups that it may build on. */
+    private long smallestSize(List<Backup> earlier) {
+        return earlier.stream()
+                .filter(backup -> backup.isBaseOf(cluster, source.snapshot()))
+                .mapToLong(Backup::size)
+                .reduce(source.snapshot().sizeBytes(), Math::min);
+    }
+
+    private Place send(Optional<Backup> base, long smallestSize) {
         Optional<SnapshotMark> since = base.map(Backup::mark).flatMap(SnapshotMark::parse);
         if (since.isPresent()) {
             map = store.map(base.get());
@@ -90,13 +98,17 @@ final class BackupCreation {
         try (BulkClient volume = source.open();
                 ChunkReader chunks = new ChunkReader(volume, store.form(), this::take)) {
             if (since.isPresent()) {
-                source.changes(since.get(), base.orElseThrow().size(), chunks::add);
+                long complete = map.completeBelow(base.orElseThrow().size(), smallestSize);
+                source.changes(since.get(), complete, chunks::add);
             } else {
                 source.data(chunks::add);
             }
             chunks.finish();
         }
         endPart();
+        if (smallestSize < source.snapshot().sizeBytes()) {
+            map.markRepaired();
+        }
         Place root = packs.map(map);
         packs.finish();
         progress.accept(1);

@@ -23,6 +23,29 @@ final class BackupMap {
 
     private final TreeMap<Integer, Part> parts = new TreeMap<>();
 
+    /**
+     * Whether the gaps that {@link #completeBelow} describes were filled. It is stored as the
+     * number 1 after the parts, where earlier versions do not read.
+     */
+    private boolean repaired;
+
+    /**
+     * The offset below which this map, the base of a new backup, certainly lacks no block. Earlier
+     * releases could record too small a size for a snapshot of a growing volume. Their later
+     * incremental backups then lacked the blocks that were already written beyond that size.
+     *
+     * @param size of this map's backup
+     * @param smallest size of all backups that it may build on
+     */
+    long completeBelow(long size, long smallest) {
+        return repaired ? size : smallest;
+    }
+
+    /** All data beyond {@link #completeBelow} was read again into this map. */
+    void markRepaired() {
+        repaired = true;
+    }
+
     /** By the part's number: it begins at that many times {@link Leaf#BLOCKS}. */
     Map<Integer, Part> parts() {
         return parts;
@@ -62,6 +85,9 @@ final class BackupMap {
             out.number(part.data.size());
             part.data.forEach(name -> out.number(numbers.getOrDefault(name, 0)));
         }
+        if (repaired) {
+            out.number(1);
+        }
         return out.bytes();
     }
 
@@ -83,6 +109,7 @@ final class BackupMap {
             }
             map.parts.put(number, new Part(place, data, blocks));
         }
+        map.repaired = in.hasMore() && in.number() == 1;
         return map;
     }
 }

@@ -22,6 +22,10 @@ final class BytesIn {
         return value | bytes[at++] << shift;
     }
 
+    boolean hasMore() {
+        return at < bytes.length;
+    }
+
     String text() {
         int length = number();
         at += length;

@@ -1,5 +1,6 @@
 package io.ashlar.ops.backup;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,7 +12,9 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +58,20 @@ class BackupTest {
     @Test
     void isNoBaseInAClusterThatWasRebuilt() {
         assertFalse(BACKUP.isBaseOf(REBUILT, snapshot(1, 9)));
+    }
+
+    @Test
+    void isTrustedBeyondTheSmallestEarlierSizeOnlyOnceItIsRepaired() {
+        BackupMap map = new BackupMap();
+        map.parts().put(3, new BackupMap.Part(BACKUP.map(), Set.of("data/packs/b"), 1));
+        byte[] before = map.bytes();
+        assertEquals(4096, BackupMap.read(before).completeBelow(8192, 4096));
+
+        map.markRepaired();
+
+        assertEquals(8192, BackupMap.read(map.bytes()).completeBelow(8192, 4096));
+        assertArrayEquals(
+                before, Arrays.copyOf(map.bytes(), before.length), "what earlier versions read");
     }
 
     @Test
