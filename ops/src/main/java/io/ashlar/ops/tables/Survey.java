@@ -114,11 +114,21 @@ public final class Survey {
                 label.lineage().stream().toList());
     }
 
-    /** A description in a file, and the checksum of its words: spaces between them are free. */
-    private record Sealed(ServerWords words, String sha256) {}
+    /**
+     * A description in a file, and the checksums of its words: spaces between them are free.
+     *
+     * @param sha256 leaves out the lineages, so that versions that ignore them accept the file
+     * @param sha256WithLineage covers everything; equal to the other if there is no lineage
+     */
+    private record Sealed(ServerWords words, String sha256, String sha256WithLineage) {}
 
-    private static String seal(ServerWords words) throws JacksonException {
-        return Sha256.hex(JSON.writeValueAsBytes(words));
+    private static Sealed seal(ServerWords words) throws JacksonException {
+        JsonNode withoutLineage = JSON.valueToTree(words);
+        withoutLineage.findParents("lineage").forEach(m -> ((ObjectNode) m).remove("lineage"));
+        return new Sealed(
+                words,
+                Sha256.hex(JSON.writeValueAsBytes(withoutLineage)),
+                Sha256.hex(JSON.writeValueAsBytes(words)));
     }
 
     /**
@@ -128,8 +138,7 @@ public final class Survey {
      */
     public static void write(Path file, ServerWords words) {
         try {
-            DurableFile.replace(
-                    file, JSON.writeValueAsString(new Sealed(words, seal(words))) + "\n");
+            DurableFile.replace(file, JSON.writeValueAsString(seal(words)) + "\n");
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot write %s: %s".formatted(file, Reason.of(e)), e);
@@ -145,7 +154,10 @@ public final class Survey {
     public static ServerWords read(Path file) {
         try {
             JsonNode tree = JSON.readValue(Files.readAllBytes(file), JsonNode.class);
-            // The one optional field: it is left out, also of the checksum, where it is not known.
+            // Earlier versions write neither lineages nor their checksum.
+            if (tree instanceof ObjectNode root) {
+                root.putIfAbsent("sha256WithLineage", root.get("sha256"));
+            }
             for (JsonNode mirror : tree.findParents("volumeName")) {
                 ((ObjectNode) mirror).putIfAbsent("lineage", JSON.createArrayNode());
             }
@@ -157,7 +169,7 @@ public final class Survey {
                         "%s has format %d, this version reads %d"
                                 .formatted(file, words.format(), ServerWords.FORMAT));
             }
-            if (!sealed.sha256().equals(seal(words))) {
+            if (!sealed.equals(seal(words))) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
                         file + " was changed after 'ashlar device describe' wrote it");

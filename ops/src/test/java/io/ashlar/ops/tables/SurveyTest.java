@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.ashlar.common.crypt.Sha256;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.ops.tables.ServerWords.DeviceWords;
+import io.ashlar.ops.tables.ServerWords.MirrorWords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +45,56 @@ class SurveyTest {
         json.writerWithDefaultPrettyPrinter()
                 .writeValue(file.toFile(), json.readTree(file.toFile()));
         assertEquals(WORDS, Survey.read(file));
+    }
+
+    private static ServerWords withMirror(List<Lineage> lineage) {
+        MirrorWords mirror =
+                new MirrorWords(
+                        1,
+                        2,
+                        "v",
+                        4096,
+                        3,
+                        0,
+                        4096,
+                        Position.START,
+                        1,
+                        false,
+                        0,
+                        1,
+                        List.of(1L),
+                        List.of(),
+                        List.of(),
+                        "",
+                        lineage);
+        DeviceWords device =
+                new DeviceWords(new UUID(5, 6), WORDS.cluster(), "/disk", 77_000, List.of(mirror));
+        return new ServerWords(1, 5, "a", WORDS.identity(), WORDS.cluster(), List.of(device));
+    }
+
+    @Test
+    void versionsThatIgnoreLineagesAndThisOneReadEachOthersFiles() throws IOException {
+        JsonMapper json = new JsonMapper();
+        ServerWords earlier = withMirror(List.of());
+        String checksum = Sha256.hex(json.writeValueAsBytes(earlier));
+        Path file = directory.resolve("a.json");
+
+        Survey.write(file, withMirror(List.of(Lineage.NONE)));
+        assertEquals(checksum, json.readTree(file.toFile()).get("sha256").asText());
+
+        json.writeValue(file.toFile(), Map.of("words", earlier, "sha256", checksum));
+        assertEquals(earlier, Survey.read(file));
+    }
+
+    @Test
+    void aChangedLineageIsRefused() throws IOException {
+        Path file = directory.resolve("a.json");
+        ServerWords words = withMirror(List.of(new Lineage(8, 9, 1, 1234567)));
+        Survey.write(file, words);
+        assertEquals(words, Survey.read(file));
+        Files.writeString(file, Files.readString(file).replace("1234567", "1234568"));
+        StorageException e = assertThrows(StorageException.class, () -> Survey.read(file));
+        assertEquals(ErrorCode.CORRUPT, e.code());
     }
 
     @Test
