@@ -21,11 +21,14 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.Roster;
+import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.LogStore;
+import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +38,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,22 +98,29 @@ final class CloneExportTest {
 
     private static void mirror(
             LogStore store, long id, Optional<Lineage> lineage, Change... changes) {
-        MirrorLabel label =
-                new MirrorLabel(
-                        CLUSTER,
-                        new VolumeId(id),
-                        "v" + id,
-                        BLOCKS * Blocks.SIZE,
-                        new ExtentId(id),
-                        0,
-                        BLOCKS);
-        submit(store, id, new StoreRequest.Create(label.withLineage(lineage)));
+        mirror(store, id, label(id, 0, 1).withLineage(lineage), 1, changes);
+    }
+
+    private static MirrorLabel label(long volume, int index, int extents) {
+        return new MirrorLabel(
+                CLUSTER,
+                new VolumeId(volume),
+                "v" + volume,
+                (long) extents * BLOCKS * Blocks.SIZE,
+                new ExtentId(volume + 100L * index),
+                index,
+                BLOCKS);
+    }
+
+    private static void mirror(
+            LogStore store, long id, MirrorLabel label, long epoch, Change... changes) {
+        submit(store, id, new StoreRequest.Create(label));
         for (int i = 0; i < changes.length; i++) {
             submit(
                     store,
                     id,
                     new StoreRequest.Append(
-                            new JournalRecord.Write(new Position(1, i + 1), changes[i], 0)));
+                            new JournalRecord.Write(new Position(epoch, i + 1), changes[i], 0)));
         }
     }
 
@@ -119,11 +131,15 @@ final class CloneExportTest {
     }
 
     private ExportReport export(String volume, String... devices) {
+        return export(export -> export.volume(volume, Optional.empty()), devices);
+    }
+
+    private ExportReport export(Function<MirrorExport, ExportReport> what, String... devices) {
         List<DeviceInspector> open =
                 Stream.of(devices).map(directory::resolve).map(DeviceInspector::open).toList();
         try {
-            return new MirrorExport(open, directory.resolve("image"), false, MasterKeys.NONE)
-                    .volume(volume, Optional.empty());
+            return what.apply(
+                    new MirrorExport(open, directory.resolve("image"), false, MasterKeys.NONE));
         } finally {
             open.forEach(DeviceInspector::close);
         }
@@ -155,6 +171,80 @@ final class CloneExportTest {
         assertEquals("035000", image());
         assertEquals(List.of(new ExportReport.MissingOrigin(0, 1, 2, 3)), report.missingOrigins());
         assertFalse(report.whole());
+    }
+
+    @Test
+    void anAbandonedCutOfTheSnapshotIsNotUsed() throws IOException {
+        try (LogStore store = device("later")) {
+            mirror(store, 11, label(1, 0, 1), 2, data(0, 5, 7), cut(2));
+        }
+
+        export("v5", "near", "far", "later");
+
+        assertEquals("735070", image());
+    }
+
+    @Test
+    void anotherExtentShowsThatACutWasAbandoned() throws IOException {
+        try (LogStore store = device("later")) {
+            mirror(store, 11, label(1, 1, 2), 2, cut(2));
+        }
+
+        assertFalse(export("v5", "near", "far", "later").whole());
+        assertEquals("035000", image());
+    }
+
+    /**
+     * Exports the second extent of a clone of snapshot 8 of volume 7, which epoch 1 took.
+     *
+     * @param secondSince the first epoch of the origin's second extent; 0 if it has none
+     * @param epochs the length of that extent's history
+     */
+    private ExportReport secondExtent(long secondSince, int epochs) throws IOException {
+        try (LogStore store = device("grown")) {
+            mirror(store, 7, label(7, 0, secondSince == 0 ? 1 : 2), 1, data(0, 6, 7), cut(8));
+            if (secondSince > 0) {
+                mirror(store, 17, label(7, 1, 2), secondSince, data(0, 6, 9));
+                Roster roster =
+                        new Roster(
+                                1,
+                                List.of(new MirrorId(17)),
+                                IntStream.range(0, epochs)
+                                        .mapToObj(i -> new EpochStart(secondSince + i, 1 + i))
+                                        .toList());
+                submit(
+                        store,
+                        17,
+                        new StoreRequest.Persist(new Standing(secondSince, false, 0, roster)));
+            }
+            Optional<Lineage> lineage = Optional.of(new Lineage(7, 8, 1, Long.MAX_VALUE));
+            mirror(store, 19, label(9, 1, 2).withLineage(lineage), 1, data(0, 1, 5));
+        }
+        return export(export -> export.mirror(19, Optional.empty()), "grown");
+    }
+
+    @Test
+    void anExtentBeyondTheOriginInheritsNothing() throws IOException {
+        assertEquals(List.of(), secondExtent(0, 0).missingOrigins());
+        assertEquals("500000", image());
+    }
+
+    @Test
+    void anExtentThatTheOriginGotAfterTheSnapshotIsNotAskedFor() throws IOException {
+        assertEquals(List.of(), secondExtent(2, 1).missingOrigins());
+        assertEquals("500000", image());
+    }
+
+    @Test
+    void anExtentThatIsAsOldAsTheSnapshotAndLacksItIsAskedFor() throws IOException {
+        assertEquals(
+                List.of(new ExportReport.MissingOrigin(1, 7, 8, 5)),
+                secondExtent(1, 1).missingOrigins());
+    }
+
+    @Test
+    void anExtentWhoseFirstEpochsMayHaveBeenMergedIsAskedFor() throws IOException {
+        assertFalse(secondExtent(2, 16).whole());
     }
 
     @Test
