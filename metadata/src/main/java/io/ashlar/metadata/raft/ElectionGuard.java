@@ -66,7 +66,7 @@ final class ElectionGuard {
         return rolledBack;
     }
 
-    /** Whether a leader has reached this process. */
+    /** Whether a leader has reached this process, with entries, a heartbeat or a snapshot. */
     boolean isReached() {
         return reached;
     }
@@ -117,6 +117,7 @@ final class ElectionGuard {
             }
             case "appendEntries", "appendEntriesAsync" ->
                     append(server, (AppendEntriesRequestProto) arguments[0]);
+            case "installSnapshot" -> reached = true;
             case "transferLeadership", "transferLeadershipAsync" -> lease.suspend();
             default -> {}
         }
