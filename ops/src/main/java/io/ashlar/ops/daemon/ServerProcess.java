@@ -4,13 +4,18 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.server.ServerConfig;
 import io.ashlar.dataplane.server.StorageServer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.RaftMetadataClient;
 import io.ashlar.metadata.raft.SharedRegistries;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +23,8 @@ import org.slf4j.LoggerFactory;
 public final class ServerProcess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
+    private static final Duration FIRST_RETRY = Duration.ofMillis(100);
+    private static final Duration LONGEST_RETRY = Duration.ofSeconds(2);
 
     private final Metrics metrics;
     private final MetadataClient client;
@@ -44,7 +51,11 @@ public final class ServerProcess implements AutoCloseable {
             if (client instanceof RaftMetadataClient raft) {
                 raft.countIn(metrics);
             }
-            StorageServer server = startWhenTheGroupServes(config, client, metrics);
+            StorageServer server =
+                    startWhenTheGroupServes(
+                            config.server().toString(),
+                            () -> StorageServer.start(config, client, metrics),
+                            delay -> LockSupport.parkNanos(delay.toNanos()));
             return new ServerProcess(metrics, client, server);
         } catch (RuntimeException e) {
             client.close();
@@ -53,17 +64,18 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private static StorageServer startWhenTheGroupServes(
-            ServerConfig config, MetadataClient client, Metrics metrics) {
+    /** Pauses between attempts: a group that was rolled back refuses the server at once. */
+    static <T> T startWhenTheGroupServes(String name, Supplier<T> start, Consumer<Duration> pause) {
+        Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
             try {
-                return StorageServer.start(config, client, metrics);
+                return start.get();
             } catch (StorageException e) {
-                if (e.code() != ErrorCode.UNAVAILABLE) {
+                if (e.code() != ErrorCode.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                // The client has waited already; this is no busy loop.
-                LOG.warn("{} waits: {}", config.server(), e.getMessage());
+                LOG.warn("{} waits: {}", name, e.getMessage());
+                pause.accept(backoff.next());
             }
         }
     }
