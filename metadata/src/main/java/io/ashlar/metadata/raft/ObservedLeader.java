@@ -41,9 +41,10 @@ record ObservedLeader(LeaderState leader, BiConsumer<LogAppender, AppendEntriesR
         return leader.onFollowerTerm(follower, term);
     }
 
+    /** A follower of an earlier version may report entries that it has not synced. */
     @Override
     public void onFollowerCommitIndex(FollowerInfo follower, long index) {
-        leader.onFollowerCommitIndex(follower, index);
+        leader.onFollowerCommitIndex(follower, Math.min(index, follower.getMatchIndex()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ashlar.metadata.raft;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -44,11 +45,32 @@ final class SyncedAnswers implements InvocationHandler {
         try {
             return method.getName().equals("appendEntriesAsync")
                             && arguments[0] instanceof AppendEntriesRequestProto request
-                            && request.getEntriesCount() > 0
-                    ? append(request)
+                    ? answer(request).thenCompose(this::withTrueCommitIndex)
                     : method.invoke(peer, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request)
+            throws Throwable {
+        return request.getEntriesCount() > 0 ? append(request) : peer.appendEntriesAsync(request);
+    }
+
+    /**
+     * Ratis commits only what is synced, but may report the leader's commit index. After a power
+     * cut the log would end before this peer's {@link KnownCommits known commit index}.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> withTrueCommitIndex(
+            AppendEntriesReplyProto reply) {
+        try {
+            long committed = peer.getDivision(Group.ID).getRaftLog().getLastCommittedIndex();
+            return CompletableFuture.completedFuture(
+                    reply.getFollowerCommit() > committed
+                            ? reply.toBuilder().setFollowerCommit(committed).build()
+                            : reply);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -17,11 +17,14 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,11 +33,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ResentEntriesTest {
 
     private static final int TERM = 1000;
+    private static final ClientId CLIENT = ClientId.randomId();
 
     private final List<HostPort> addresses = TestGroup.freeAddresses(2);
 
     /** Whatever comes with an entry is written when this completes. */
     private final CompletableFuture<Boolean> written = new CompletableFuture<>();
+
+    /** Earlier entries do not wait for that. */
+    private volatile long firstSlowIndex;
 
     private final class Slow extends BaseStateMachine implements StateMachine.DataApi {
         @Override
@@ -44,7 +51,9 @@ class ResentEntriesTest {
 
         @Override
         public CompletableFuture<?> write(LogEntryProto entry, TransactionContext context) {
-            return written;
+            return entry.getIndex() < firstSlowIndex
+                    ? CompletableFuture.completedFuture(true)
+                    : written;
         }
     }
 
@@ -54,7 +63,12 @@ class ResentEntriesTest {
                 .setIndex(index)
                 .setStateMachineLogEntry(
                         StateMachineLogEntryProto.newBuilder()
-                                .setStateMachineEntry(StateMachineEntryProto.newBuilder()))
+                                .setClientId(CLIENT.toByteString())
+                                .setCallId(index)
+                                .setStateMachineEntry(
+                                        StateMachineEntryProto.newBuilder()
+                                                .setStateMachineData(
+                                                        ByteString.copyFromUtf8("data"))))
                 .build();
     }
 
@@ -101,6 +115,27 @@ class ResentEntriesTest {
             assertEquals(
                     reply.getMatchIndex(),
                     peer.getDivision(Group.ID).getRaftLog().getLastEntryTermIndex().getIndex());
+        }
+    }
+
+    /** Otherwise the peer counts as rolled back after a power cut. */
+    @Test
+    void areNotReportedAsCommittedBeforeTheyAreSynced(@TempDir Path directory) throws IOException {
+        firstSlowIndex = 1;
+        try (RaftServer peer = peer(directory)) {
+            RaftServer seen = SyncedAnswers.of(peer);
+            var _ = seen.appendEntriesAsync(first(1)).orTimeout(10, TimeUnit.SECONDS).join();
+            var _ = seen.appendEntriesAsync(first(2));
+            AppendEntriesRequestProto heartbeat =
+                    first(0).toBuilder()
+                            .setPreviousLog(TermIndex.valueOf(TERM, 1).toProto())
+                            .setLeaderCommit(1)
+                            .build();
+            AppendEntriesReplyProto reply =
+                    seen.appendEntriesAsync(heartbeat).orTimeout(10, TimeUnit.SECONDS).join();
+            written.complete(true);
+            assertEquals(AppendResult.SUCCESS, reply.getResult());
+            assertEquals(0, reply.getFollowerCommit());
         }
     }
 
