@@ -107,7 +107,7 @@ final class Inquiry {
                                     Math.max(
                                             log.getLastEntry().getIndex(),
                                             log.getLastSnapshot().getIndex())),
-                            heard(info.getRoleInfoProto()))
+                            heard(info.getRoleInfoProto(), info.getGroup().getPeer(id) != null))
                     : new Word.Nothing(true);
         } catch (IOException | RuntimeException e) { // gRPC's
             LOG.debug("{} does not say what it holds", address, e);
@@ -117,10 +117,17 @@ final class Inquiry {
         }
     }
 
-    private static Set<RaftPeerId> heard(RoleInfoProto role) {
+    /**
+     * The peers that this one has heard from recently. Until a new peer is admitted it has no
+     * election timer, and Ratis reports 0 ms for its last leader, even if that has stopped.
+     *
+     * @param member whether its own configuration lists it; an old one may list a new peer, too
+     */
+    static Set<RaftPeerId> heard(RoleInfoProto role, boolean member) {
         return Stream.concat(
                         role.getLeaderInfo().getFollowerInfoList().stream(),
-                        Stream.of(role.getFollowerInfo().getLeaderInfo()))
+                        Stream.of(role.getFollowerInfo().getLeaderInfo())
+                                .filter(rpc -> member && rpc.getLastRpcElapsedTimeMs() > 0))
                 .filter(rpc -> !rpc.getId().getId().isEmpty())
                 .filter(rpc -> rpc.getLastRpcElapsedTimeMs() < HEARD_MILLIS)
                 .map(rpc -> RaftPeerId.valueOf(rpc.getId().getId()))
