@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -98,11 +99,17 @@ public final class SurvivingPeer implements AutoCloseable {
      * @throws StorageException {@code IO} if that cannot be written; it can be done again then
      */
     public void goOnAlone() {
+        goOnAlone(Instant.now());
+    }
+
+    /** Servers may have seen a generation that this directory has not; it began before now. */
+    void goOnAlone(Instant now) {
         try {
             new LogFiles(log, Disk.REAL).cut();
             // The other peers may have committed what is given up here.
             DurableFile.replace(directory.owner().directory().resolve(KnownCommits.FILE), "");
-            elect(log, Generation.termAfter(Math.max(term(), end.getTerm())), address());
+            long next = Generation.termAfter(Math.max(term(), end.getTerm()));
+            elect(log, Math.max(next, Generation.termAt(now)), address());
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO, "cannot cut the log in " + log + ": " + Reason.of(e), e);

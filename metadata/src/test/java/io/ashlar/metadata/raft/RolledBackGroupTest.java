@@ -140,6 +140,29 @@ class RolledBackGroupTest {
         }
     }
 
+    private void override(Instant now) {
+        stop();
+        try (SurvivingPeer survivor = SurvivingPeer.open(config.directory())) {
+            survivor.goOnAlone(now);
+        }
+        start();
+    }
+
+    @Test
+    void anOverrideEndsTheRefusalOfAnImageFromAnEarlierGeneration() throws IOException {
+        Instant first = Instant.ofEpochSecond(1_800_000_000);
+        override(first);
+        try (RaftMetadataClient server = server()) {
+            assertInstanceOf(Answer.Registered.class, server.submit(register(3, 1)));
+            restore("image");
+            assertRefused(() -> servers(server));
+
+            override(first.plusSeconds(60));
+
+            assertEquals(1, servers(server));
+        }
+    }
+
     @Test
     void importedTablesAreAcceptedAndTheGroupBeforeThemNoLonger() throws IOException {
         restore("image");
