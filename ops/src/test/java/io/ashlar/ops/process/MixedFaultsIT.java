@@ -8,13 +8,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One pass of {@code ops/faults mixed}: every operation and every fault at least once, compared
- * with a model. The history and the daemons' logs stay in {@code target/mixed}.
+ * A short form of {@code ops/faults mixed}: rollbacks, power cuts and kills meet snapshots, clones
+ * and backups. {@code .ci/release} runs all steps and operations. The history and the daemons' logs
+ * stay in {@code target/mixed}.
  */
 @Tag("long")
 class MixedFaultsIT {
 
-    private static final Duration LIMIT = Duration.ofMinutes(40);
+    private static final Duration LIMIT = Duration.ofMinutes(20);
+
+    private static final String STEPS =
+            "roll-back-stopped-server,duplicate-server,grow-during-snapshot,flush-long-after-power-cut,kill-servers";
+    private static final String OPERATIONS =
+            "snapshot,group-snapshot,clone-of-clone,delete-origin,grow,revert,incremental-backup,restore-over-volume,handover,create-encrypted";
 
     @Test
     void returnsNoWrongByteWhereFeaturesAndFaultsMeet() {
@@ -31,6 +37,10 @@ class MixedFaultsIT {
                         "mixed",
                         "--seed",
                         "1",
+                        "--steps",
+                        STEPS,
+                        "--operations",
+                        OPERATIONS,
                         "--out",
                         Path.of("target", "mixed").toAbsolutePath().toString());
         System.out.println(printed);
