@@ -3,6 +3,7 @@ package io.ashlar.ops.tables;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.coordinator.SharedHistory;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -174,7 +175,8 @@ public final class Agreement {
         for (Found found : here) {
             MirrorWords words = found.mirror();
             Position last = furthest.orElseThrow().mirror().last();
-            if (extent.inSync().contains(new MirrorId(words.id())) && !words.last().equals(last)) {
+            if (extent.inSync().contains(new MirrorId(words.id()))
+                    && !endsAt(words.last(), last, extent)) {
                 add(
                         words.volumeName(),
                         "mirror %d on %s counts as in sync and ends before mirror %d on %s: after a power cut that may be, else the tables are older"
@@ -185,6 +187,12 @@ public final class Agreement {
                                         furthest.get()));
             }
         }
+    }
+
+    /** A resync gives its target the current epoch, also where that epoch has written nothing. */
+    private static boolean endsAt(Position own, Position furthest, ExtentRow extent) {
+        return own.equals(furthest)
+                || SharedHistory.lastShared(own, extent.history()) == furthest.seq();
     }
 
     /** A mirror that no table has. */

@@ -126,4 +126,10 @@ class AgreementTest {
         List<ServerWords> foreign = servers(new UUID(8, 8), List.of(List.of(mirror(1, 3, 0))));
         assertThrows(StorageException.class, () -> Agreement.of(tables(), foreign));
     }
+
+    @Test
+    void aMirrorThatWasResyncedInAnEpochWithoutWritesIsNotFurther() {
+        MirrorWords resynced = mirror(2, 3, 0, new Position(4, 5), List.of());
+        assertEquals(List.of(), found(List.of(List.of(mirror(1, 3, 0)), List.of(resynced))));
+    }
 }
