@@ -105,7 +105,7 @@ class BadInputIT {
                 Program.runToFailure(
                         LIMIT,
                         "env",
-                        "ASHLAR_JAVA_OPTS=--limit-modules=java.management,java.naming,java.sql,jdk.httpserver,jdk.management,jdk.unsupported",
+                        "ASHLAR_JAVA_OPTS=--limit-modules=java.management,java.naming,java.sql,jdk.management,jdk.unsupported",
                         "bin/ashlar",
                         "metadata",
                         "--id=m1",
