@@ -24,13 +24,14 @@ final class Labels {
     }
 
     /** Empty for a deleted volume: its row has lost the origin although nothing was copied. */
-    Optional<Lineage> lineage() {
+    Optional<Lineage> lineage(int extentIndex) {
         return view.volume().deleted()
                 ? Optional.empty()
                 : Optional.of(
                         Lineage.of(
-                                view.volume().origin().filter(_ -> !originCopied),
-                                view.snapshots()));
+                                        view.volume().origin().filter(_ -> !originCopied),
+                                        view.snapshots())
+                                .inExtent(extentIndex, view.originCuts()));
     }
 
     void add(ExtentState extent) {
@@ -50,11 +51,12 @@ final class Labels {
     void tick() {
         if (due) {
             due = false;
-            Optional<Lineage> lineage = lineage();
-            extents.stream()
-                    .filter(extent ->
-                            lineage.isPresent() && !lineage.equals(extent.label.lineage()))
-                    .forEach(extent -> relabel(extent, lineage));
+            for (ExtentState extent : extents) {
+                Optional<Lineage> lineage = lineage(extent.label.extentIndex());
+                if (lineage.isPresent() && !lineage.equals(extent.label.lineage())) {
+                    relabel(extent, lineage);
+                }
+            }
         }
     }
 

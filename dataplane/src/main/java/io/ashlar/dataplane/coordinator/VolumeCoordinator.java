@@ -116,7 +116,7 @@ public final class VolumeCoordinator {
                             row.index(),
                             layout.blocksOf(row.index(), volume.sizeBytes()),
                             volume.policy().key(),
-                            labels.lineage());
+                            labels.lineage(row.index()));
             List<Peer> peers = row.mirrors().stream().map(mirror -> peer(view, mirror)).toList();
             ExtentState state =
                     new ExtentState(label, epoch, row, peers, volume.policy(), timing, port);

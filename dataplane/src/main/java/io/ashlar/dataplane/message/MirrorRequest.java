@@ -36,7 +36,8 @@ public sealed interface MirrorRequest {
      * @param device where the mapping tables place the mirror; on another device it does not count
      * @param label whose copy the mirror is
      * @param mayCreate whether a mirror that is not there may be made: only when it cannot have
-     *     held acknowledged data as a member
+     *     held acknowledged data as a member. For the same reason an existing mirror may lack what
+     *     a clone has copied, and keeps its lineage
      */
     record Fence(DeviceId device, MirrorLabel label, boolean mayCreate) implements MirrorRequest {}
 

@@ -272,7 +272,8 @@ final class VolumeCatalog implements VolumeDirectory {
                 view.extents(),
                 view.locations(),
                 view.servers(),
-                view.snapshots());
+                view.snapshots(),
+                view.originCuts());
     }
 
     private void askForView(String name, Reply<?> reply, Consumer<VolumeView> use) {

@@ -2,6 +2,8 @@ package io.ashlar.dataplane.store;
 
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Comparator;
@@ -18,11 +20,26 @@ import java.util.Optional;
  * @param generation as {@link Origin#generation}
  * @param lastSnapshot the highest id of a snapshot that inherits; {@link Long#MAX_VALUE} while the
  *     volume itself does. It never increases
+ * @param originExtents how many extents the origin's snapshot has; 0 if that is not known
+ * @param originCut the snapshot's position in the origin's extent with this mirror's index, which
+ *     tells it from an abandoned attempt; {@link Position#START} if there is none, or it is not
+ *     known
  */
-public record Lineage(long originVolume, long originSnapshot, int generation, long lastSnapshot) {
+public record Lineage(
+        long originVolume,
+        long originSnapshot,
+        int generation,
+        long lastSnapshot,
+        int originExtents,
+        Position originCut) {
 
     /** Neither the volume nor any of its snapshots inherits. */
     public static final Lineage NONE = new Lineage(0, 0, 0, 0);
+
+    /** Without the position of the origin's snapshot. */
+    public Lineage(long originVolume, long originSnapshot, int generation, long lastSnapshot) {
+        this(originVolume, originSnapshot, generation, lastSnapshot, 0, Position.START);
+    }
 
     /** Of a volume with this origin and these snapshots. */
     public static Lineage of(Optional<Origin> origin, List<SnapshotRow> snapshots) {
@@ -42,6 +59,28 @@ public record Lineage(long originVolume, long originSnapshot, int generation, lo
                 origin.snapshot().value(),
                 origin.generation(),
                 lastSnapshot);
+    }
+
+    /** The same with the position of the origin's snapshot. */
+    public Lineage withOriginCut(int extents, Position cut) {
+        return new Lineage(originVolume, originSnapshot, generation, lastSnapshot, extents, cut);
+    }
+
+    /** The same for the extent with this index, given all cuts of the origin's snapshot. */
+    public Lineage inExtent(int index, List<ExtentCut> cuts) {
+        if (originVolume == 0) {
+            return this;
+        }
+        return withOriginCut(
+                cuts.size(),
+                index < cuts.size()
+                        ? new Position(cuts.get(index).epoch(), cuts.get(index).seq())
+                        : Position.START);
+    }
+
+    /** Whether {@link #originExtents} and {@link #originCut} are known. */
+    public boolean knowsOriginCut() {
+        return originExtents > 0;
     }
 
     /** The origin of the volume itself. */

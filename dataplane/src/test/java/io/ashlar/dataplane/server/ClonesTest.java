@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.Await;
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
@@ -144,6 +146,34 @@ final class ClonesTest {
                     .findFirst()
                     .orElseThrow()
                     .lineage();
+        }
+    }
+
+    @Test
+    void aClonesLabelsHaveThePositionOfTheOriginsSnapshot() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.createVolume("db", SIZE);
+            snapshot(cluster, "db", "monday");
+            cluster.client()
+                    .submit(
+                            new Command.CloneSnapshot(
+                                    UUID.randomUUID(),
+                                    "db",
+                                    "monday",
+                                    "test",
+                                    0,
+                                    new VolumePolicy(3, 1)));
+            try (NbdClient client = cluster.connect("server-1", "test")) {
+                client.flush();
+            }
+            List<ExtentCut> cuts = view(cluster, "db").snapshots().getFirst().cuts();
+
+            Lineage lineage = labelled(cluster, "server-1").orElseThrow();
+
+            assertEquals(cuts.size(), lineage.originExtents());
+            assertEquals(
+                    new Position(cuts.getFirst().epoch(), cuts.getFirst().seq()),
+                    lineage.originCut());
         }
     }
 

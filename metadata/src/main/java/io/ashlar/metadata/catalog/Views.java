@@ -4,6 +4,7 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
@@ -43,7 +44,24 @@ final class Views {
         volume.lease()
                 .holder()
                 .ifPresent(h -> servers.computeIfAbsent(h.server(), s -> server(tables, s)));
-        return new VolumeView(volume, extents, locations, servers, snapshots(tables, volume.id()));
+        List<SnapshotRow> snapshots = snapshots(tables, volume.id());
+        return new VolumeView(
+                volume,
+                extents,
+                locations,
+                servers,
+                snapshots,
+                originCuts(tables, volume, snapshots));
+    }
+
+    /** A clone and those of its snapshots that inherit have the same origin. */
+    private static List<ExtentCut> originCuts(
+            TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
+        return volume.origin()
+                .or(() -> snapshots.stream().flatMap(row -> row.origin().stream()).findFirst())
+                .flatMap(origin -> tables.snapshots().get(origin.key()))
+                .map(SnapshotRow::cuts)
+                .orElse(List.of());
     }
 
     /** A volume's name; empty if it is not there. */

@@ -166,6 +166,7 @@ final class AnswerCodec {
                 .sorted(Comparator.comparing(ServerRow::id))
                 .forEach(s -> p.addServers(RowCodec.encode(s)));
         view.snapshots().forEach(s -> p.addSnapshots(RowCodec.encode(s)));
+        p.addAllOriginCuts(RowCodec.cuts(view.originCuts()));
         return p.build();
     }
 
@@ -179,7 +180,8 @@ final class AnswerCodec {
                 p.getServersList().stream()
                         .map(RowCodec::decode)
                         .collect(toMap(ServerRow::id, identity())),
-                p.getSnapshotsList().stream().map(RowCodec::decode).toList());
+                p.getSnapshotsList().stream().map(RowCodec::decode).toList(),
+                RowCodec.places(p.getOriginCutsList()));
     }
 
     private static Requests.MemberResults encode(Answer.MembersChanged answer) {

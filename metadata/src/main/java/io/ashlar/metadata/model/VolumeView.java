@@ -14,13 +14,26 @@ import java.util.Map;
  * @param servers those that the locations and the lease name
  * @param snapshots of the volume, in the order in which they were asked for, those that are there
  *     for clones only included
+ * @param originCuts the cuts of the snapshot from which the volume or its snapshots inherit, in
+ *     extent order; empty if nothing inherits, or if the leader runs an earlier version
  */
 public record VolumeView(
         VolumeRow volume,
         List<ExtentRow> extents,
         Map<MirrorId, LocationRow> locations,
         Map<ServerId, ServerRow> servers,
-        List<SnapshotRow> snapshots) {
+        List<SnapshotRow> snapshots,
+        List<ExtentCut> originCuts) {
+
+    /** Without the cuts of an origin. */
+    public VolumeView(
+            VolumeRow volume,
+            List<ExtentRow> extents,
+            Map<MirrorId, LocationRow> locations,
+            Map<ServerId, ServerRow> servers,
+            List<SnapshotRow> snapshots) {
+        this(volume, extents, locations, servers, snapshots, List.of());
+    }
 
     /** Of a volume without snapshots. */
     public VolumeView(
@@ -37,6 +50,7 @@ public record VolumeView(
         locations = Map.copyOf(locations);
         servers = Map.copyOf(servers);
         snapshots = List.copyOf(snapshots);
+        originCuts = List.copyOf(originCuts);
     }
 
     /** The snapshots that people know. */

@@ -593,6 +593,15 @@ final class Samples {
                                                                 .withRolledBack(
                                                                         EXTENT_ROW
                                                                                 .inSync()
-                                                                                .getFirst())))))));
+                                                                                .getFirst())))))),
+                new Reply.Answered(
+                        new Answer.Volume(
+                                new VolumeView(
+                                        VOLUME_ROW.withOrigin(Optional.of(ORIGIN)),
+                                        List.of(EXTENT_ROW),
+                                        Map.of(MIRROR, LOCATION_ROW),
+                                        Map.of(SERVER, SERVER_ROW),
+                                        List.of(),
+                                        SNAPSHOT_ROW.cuts()))));
     }
 }

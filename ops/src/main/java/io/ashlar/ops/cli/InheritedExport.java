@@ -1,17 +1,14 @@
 package io.ashlar.ops.cli;
 
 import io.ashlar.common.block.BlockSet;
-import io.ashlar.common.block.Blocks;
 import io.ashlar.common.crypt.BlockCipher;
-import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.BadBlock;
 import io.ashlar.dataplane.store.log.DeviceInspector;
-import io.ashlar.metadata.model.EpochStart;
-import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
@@ -27,13 +24,11 @@ final class InheritedExport {
     /** A mirror that has a snapshot. */
     private record Source(DeviceInspector device, StoredMirror mirror, Cut cut) {}
 
-    /** An extent's epoch history is shortened to this length, but no further. */
-    private static final int UNMERGED_EPOCHS = ExtentRow.MOST_EPOCHS / 8;
-
     private final List<DeviceInspector> devices;
     private final List<BadBlock> bad = new ArrayList<>();
     private final List<ExportReport.MissingOrigin> missing = new ArrayList<>();
     private boolean unknown;
+    private boolean unverified;
     private boolean behind;
 
     /** The first device has the mirrors that are exported. */
@@ -63,21 +58,19 @@ final class InheritedExport {
                 return;
             }
             snapshot = origin.get().snapshot().value();
-            List<Source> sources = sources(origin.get(), label);
+            Lineage lineage = label.lineage().get();
             int index = label.extentIndex();
-            Optional<Source> source =
-                    sources.stream()
-                            .filter(one -> one.mirror().label().extentIndex() == index)
-                            .filter(one -> one.mirror().stale().isEmpty())
-                            .min(Comparator.comparing(one -> MirrorExport.behind(one.mirror())));
+            if (lineage.knowsOriginCut() && index >= lineage.originExtents()) {
+                return; // the clone is larger than the snapshot
+            }
+            Optional<Source> source = source(origin.get(), label, lineage);
             if (source.isEmpty()) {
-                if (sources.stream().noneMatch(one -> endsBefore(one, clone.label(), place))) {
-                    missing.add(
-                            new ExportReport.MissingOrigin(
-                                    index, origin.get().volume().value(), snapshot, wanted.size()));
-                }
+                missing.add(
+                        new ExportReport.MissingOrigin(
+                                index, origin.get().volume().value(), snapshot, wanted.size()));
                 return;
             }
+            unverified |= !lineage.knowsOriginCut();
             Source from = source.get();
             behind |= MirrorExport.behind(from.mirror());
             bad.addAll(
@@ -96,62 +89,39 @@ final class InheritedExport {
     }
 
     /**
-     * Whether the snapshot is known to end before the clone's extent: the clone, or both volumes,
-     * grew later.
-     *
-     * @param place the extent's first block in the volume, or 0 if that is not known
+     * A mirror that left the in-sync set while the snapshot was being taken may have an abandoned
+     * attempt, with older content. If the label does not say which attempt counts, the latest is
+     * used.
      */
-    private boolean endsBefore(Source snapshot, MirrorLabel clone, long place) {
-        MirrorLabel origin = snapshot.mirror().label();
-        // Both volumes have the same extent size, and no extent is larger than that.
-        long extentBlocks = Math.max(origin.extentBlocks(), clone.extentBlocks());
-        long first = Math.max(place, clone.extentIndex() * extentBlocks);
-        return Blocks.covering(origin.volumeBytes()) <= first
-                || devices.stream()
-                        .flatMap(device -> device.stored().stream())
-                        .filter(other -> isOf(other, origin.cluster(), origin.volume()))
-                        .filter(other -> other.label().extentIndex() <= clone.extentIndex())
-                        .anyMatch(other -> addedAfter(other, snapshot.cut()));
+    private Optional<Source> source(Origin origin, MirrorLabel clone, Lineage lineage) {
+        List<Source> attempts = attempts(origin, clone);
+        Position at =
+                lineage.knowsOriginCut()
+                        ? lineage.originCut()
+                        : attempts.stream()
+                                .map(one -> one.cut().at())
+                                .max(Comparator.naturalOrder())
+                                .orElse(Position.START);
+        return attempts.stream()
+                .filter(one -> one.cut().at().equals(at) && one.mirror().stale().isEmpty())
+                .min(Comparator.comparing(one -> MirrorExport.behind(one.mirror())));
     }
 
-    /**
-     * A snapshot covers all extents of its epoch, so an extent that began later is beyond it. A
-     * long history does not show when the extent began: its oldest epochs may have been merged.
-     */
-    private static boolean addedAfter(StoredMirror mirror, Cut cut) {
-        List<EpochStart> history = mirror.standing().roster().history();
-        return !history.isEmpty()
-                && history.size() < UNMERGED_EPOCHS
-                && history.getFirst().epoch() > cut.at().epoch()
-                && mirror.cuts().stream().noneMatch(own -> own.snapshot().equals(cut.snapshot()));
-    }
-
-    private static boolean isOf(StoredMirror mirror, ClusterId cluster, VolumeId volume) {
-        return mirror.label().cluster().equals(cluster) && mirror.label().volume().equals(volume);
-    }
-
-    /** Leaves out the cuts of abandoned attempts at the snapshot, as far as the devices show. */
-    private List<Source> sources(Origin origin, MirrorLabel clone) {
+    private List<Source> attempts(Origin origin, MirrorLabel clone) {
         List<Source> all = new ArrayList<>();
         for (DeviceInspector device : devices) {
             for (StoredMirror mirror : device.stored()) {
-                if (isOf(mirror, clone.cluster(), origin.volume())) {
+                MirrorLabel label = mirror.label();
+                if (label.cluster().equals(clone.cluster())
+                        && label.volume().equals(origin.volume())
+                        && label.extentIndex() == clone.extentIndex()) {
                     mirror.cuts().stream()
                             .filter(cut -> cut.snapshot().equals(origin.snapshot()))
                             .forEach(cut -> all.add(new Source(device, mirror, cut)));
                 }
             }
         }
-        return all.stream()
-                .filter(one -> all.stream().noneMatch(other -> supersedes(other, one)))
-                .toList();
-    }
-
-    /** One epoch takes a snapshot in all extents, but each extent numbers its own changes. */
-    private static boolean supersedes(Source later, Source earlier) {
-        return later.mirror().label().extentIndex() == earlier.mirror().label().extentIndex()
-                ? later.cut().at().compareTo(earlier.cut().at()) > 0
-                : later.cut().at().epoch() > earlier.cut().at().epoch();
+        return all;
     }
 
     /** Inherited blocks that are damaged. */
@@ -166,6 +136,11 @@ final class InheritedExport {
     /** Whether blocks were left as zeros on the word of a label that has no lineage. */
     boolean unknown() {
         return unknown;
+    }
+
+    /** Whether blocks came from a cut that may be an abandoned attempt at the snapshot. */
+    boolean unverified() {
+        return unverified;
     }
 
     /** Whether blocks came from a mirror that was not in sync. */

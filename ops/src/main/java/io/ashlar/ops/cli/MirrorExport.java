@@ -210,7 +210,8 @@ final class MirrorExport {
                 behind || inherited.behind(),
                 DeviceFindings.of(bad),
                 inherited.missing(),
-                inherited.unknown());
+                inherited.unknown(),
+                inherited.unverified());
     }
 
     /** Whether others may hold newer acknowledged writes, as far as this device knows. */

@@ -16,6 +16,8 @@ import java.util.List;
  *     devices has: these blocks are left out
  * @param originUnknown whether unwritten blocks were exported as zeros although the device does not
  *     record if the volume is a clone
+ * @param originUnverified whether inherited blocks may be older than the clone's, because its label
+ *     does not record the position of the origin's snapshot
  */
 public record ExportReport(
         String image,
@@ -25,7 +27,8 @@ public record ExportReport(
         boolean behind,
         List<VerifyReport.Bad> badBlocks,
         List<MissingOrigin> missingOrigins,
-        boolean originUnknown)
+        boolean originUnknown,
+        boolean originUnverified)
         implements Report {
 
     /**
@@ -46,12 +49,15 @@ public record ExportReport(
             List<Integer> missingExtents,
             boolean behind,
             List<VerifyReport.Bad> badBlocks) {
-        this(image, size, mirrors, missingExtents, behind, badBlocks, List.of(), false);
+        this(image, size, mirrors, missingExtents, behind, badBlocks, List.of(), false, false);
     }
 
     /** Whether the image is all of what was asked for. */
     public boolean whole() {
-        return missingExtents.isEmpty() && badBlocks.isEmpty() && missingOrigins.isEmpty();
+        return missingExtents.isEmpty()
+                && badBlocks.isEmpty()
+                && missingOrigins.isEmpty()
+                && !originUnverified;
     }
 
     @Override
@@ -75,6 +81,10 @@ public record ExportReport(
         if (originUnknown) {
             text.append(
                     "warning: an earlier version wrote the label, which does not say whether the volume is a clone; if it is, its inherited blocks are zeros in the image\n");
+        }
+        if (originUnverified) {
+            text.append(
+                    "the clone was labelled during an upgrade, without the position of its origin's snapshot: the inherited blocks may come from an abandoned attempt at that snapshot\n");
         }
         if (behind) {
             text.append("not in sync when it was left: another mirror may hold newer writes\n");

@@ -21,14 +21,11 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
-import io.ashlar.dataplane.store.Roster;
-import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.DeviceInspector;
 import io.ashlar.dataplane.store.log.LogStore;
-import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.ops.report.ExportReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,7 +36,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +58,7 @@ final class CloneExportTest {
             mirror(
                     store,
                     3,
-                    Optional.of(new Lineage(1, 2, 1, 4)),
+                    Optional.of(new Lineage(1, 2, 1, 4).withOriginCut(1, new Position(1, 2))),
                     data(1, 1, 3),
                     cut(4),
                     data(0, 6, 9));
@@ -70,7 +66,9 @@ final class CloneExportTest {
             mirror(
                     store,
                     5,
-                    Optional.of(new Lineage(3, 4, 2, Long.MAX_VALUE)),
+                    Optional.of(
+                            new Lineage(3, 4, 2, Long.MAX_VALUE)
+                                    .withOriginCut(1, new Position(1, 2))),
                     data(2, 1, 5),
                     trim);
             // As a coordinator of an earlier version labels it.
@@ -173,78 +171,72 @@ final class CloneExportTest {
         assertFalse(report.whole());
     }
 
-    @Test
-    void anAbandonedCutOfTheSnapshotIsNotUsed() throws IOException {
+    /** Volume 7 is a clone of snapshot 2, whose attempt on the device "far" was abandoned. */
+    private void cloneOfASecondAttempt(Lineage lineage) throws IOException {
         try (LogStore store = device("later")) {
-            mirror(store, 11, label(1, 0, 1), 2, data(0, 5, 7), cut(2));
+            mirror(store, 11, label(1, 0, 1), 1, data(0, 5, 1), cut(2), data(0, 5, 7), cut(2));
         }
-
-        export("v5", "near", "far", "later");
-
-        assertEquals("735070", image());
+        try (LogStore store = device("clone")) {
+            mirror(store, 7, Optional.of(lineage), data(1, 1, 3));
+        }
     }
 
     @Test
-    void anotherExtentShowsThatACutWasAbandoned() throws IOException {
-        try (LogStore store = device("later")) {
-            mirror(store, 11, label(1, 1, 2), 2, cut(2));
-        }
+    void anAbandonedCutOfTheSnapshotIsNotUsed() throws IOException {
+        cloneOfASecondAttempt(
+                new Lineage(1, 2, 1, Long.MAX_VALUE).withOriginCut(1, new Position(1, 4)));
 
-        assertFalse(export("v5", "near", "far", "later").whole());
-        assertEquals("035000", image());
+        assertTrue(export("v7", "clone", "far", "later").whole());
+        assertEquals("737770", image());
+    }
+
+    @Test
+    void anAbandonedCutIsNotUsedEvenIfNoDeviceHasTheFinalOne() throws IOException {
+        cloneOfASecondAttempt(
+                new Lineage(1, 2, 1, Long.MAX_VALUE).withOriginCut(1, new Position(1, 4)));
+
+        ExportReport report = export("v7", "clone", "far");
+
+        assertEquals("030000", image());
+        assertEquals(List.of(new ExportReport.MissingOrigin(0, 1, 2, 5)), report.missingOrigins());
+        assertFalse(report.whole());
+    }
+
+    @Test
+    void withoutThePositionOfTheSnapshotTheLatestCutIsUsedAndTheExportFails() throws IOException {
+        cloneOfASecondAttempt(new Lineage(1, 2, 1, Long.MAX_VALUE));
+
+        ExportReport report = export("v7", "clone", "far", "later");
+
+        assertEquals("737770", image());
+        assertTrue(report.originUnverified());
+        assertFalse(report.whole());
     }
 
     /**
-     * Exports the second extent of a clone of snapshot 8 of volume 7, which epoch 1 took.
-     *
-     * @param secondSince the first epoch of the origin's second extent; 0 if it has none
-     * @param epochs the length of that extent's history
+     * Exports the second extent of a clone of snapshot 8 of volume 7, whose first extent is here.
      */
-    private ExportReport secondExtent(long secondSince, int epochs) throws IOException {
+    private ExportReport secondExtent(int originExtents, Position cut) throws IOException {
         try (LogStore store = device("grown")) {
-            mirror(store, 7, label(7, 0, secondSince == 0 ? 1 : 2), 1, data(0, 6, 7), cut(8));
-            if (secondSince > 0) {
-                mirror(store, 17, label(7, 1, 2), secondSince, data(0, 6, 9));
-                Roster roster =
-                        new Roster(
-                                1,
-                                List.of(new MirrorId(17)),
-                                IntStream.range(0, epochs)
-                                        .mapToObj(i -> new EpochStart(secondSince + i, 1 + i))
-                                        .toList());
-                submit(
-                        store,
-                        17,
-                        new StoreRequest.Persist(new Standing(secondSince, false, 0, roster)));
-            }
-            Optional<Lineage> lineage = Optional.of(new Lineage(7, 8, 1, Long.MAX_VALUE));
-            mirror(store, 19, label(9, 1, 2).withLineage(lineage), 1, data(0, 1, 5));
+            mirror(store, 7, label(7, 0, 2), 1, data(0, 6, 7), cut(8));
+            Lineage lineage =
+                    new Lineage(7, 8, 1, Long.MAX_VALUE).withOriginCut(originExtents, cut);
+            mirror(store, 19, label(9, 1, 2).withLineage(Optional.of(lineage)), 1, data(0, 1, 5));
         }
         return export(export -> export.mirror(19, Optional.empty()), "grown");
     }
 
     @Test
-    void anExtentBeyondTheOriginInheritsNothing() throws IOException {
-        assertEquals(List.of(), secondExtent(0, 0).missingOrigins());
+    void anExtentBeyondTheSnapshotInheritsNothing() throws IOException {
+        assertTrue(secondExtent(1, Position.START).whole());
         assertEquals("500000", image());
     }
 
     @Test
-    void anExtentThatTheOriginGotAfterTheSnapshotIsNotAskedFor() throws IOException {
-        assertEquals(List.of(), secondExtent(2, 1).missingOrigins());
-        assertEquals("500000", image());
-    }
-
-    @Test
-    void anExtentThatIsAsOldAsTheSnapshotAndLacksItIsAskedFor() throws IOException {
+    void anExtentOfTheSnapshotThatNoDeviceHasIsAskedFor() throws IOException {
         assertEquals(
                 List.of(new ExportReport.MissingOrigin(1, 7, 8, 5)),
-                secondExtent(1, 1).missingOrigins());
-    }
-
-    @Test
-    void anExtentWhoseFirstEpochsMayHaveBeenMergedIsAskedFor() throws IOException {
-        assertFalse(secondExtent(2, 16).whole());
+                secondExtent(2, new Position(1, 2)).missingOrigins());
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.Roster;
@@ -61,10 +62,18 @@ final class LabelCodec {
                 .i64(lineage.originSnapshot())
                 .i32(lineage.generation())
                 .i64(lineage.lastSnapshot());
+        if (lineage.knowsOriginCut()) {
+            out.i32(lineage.originExtents())
+                    .i64(lineage.originCut().epoch())
+                    .i64(lineage.originCut().seq());
+        }
     }
 
-    static Lineage takeLineage(BodyReader body) {
-        return new Lineage(body.i64(), body.i64(), body.i32(), body.i64());
+    static Lineage takeLineage(BodyReader body, boolean hasCut) {
+        Lineage lineage = new Lineage(body.i64(), body.i64(), body.i32(), body.i64());
+        return hasCut
+                ? lineage.withOriginCut(body.i32(), new Position(body.i64(), body.i64()))
+                : lineage;
     }
 
     static void putUuid(FrameWriter out, UUID uuid) {

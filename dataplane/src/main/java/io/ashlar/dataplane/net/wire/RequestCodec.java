@@ -47,7 +47,8 @@ final class RequestCodec {
                 begin(to, FrameType.FENCE, 0)
                         .u8(mayCreate ? 1 : 0)
                         .u8(lineage.isPresent() ? 1 : 0)
-                        .zeros(6);
+                        .u8(lineage.filter(Lineage::knowsOriginCut).isPresent() ? 1 : 0)
+                        .zeros(5);
                 LabelCodec.putUuid(out, device.value());
                 lineage.ifPresent(known -> LabelCodec.put(out, known));
                 LabelCodec.put(out, label);
@@ -155,10 +156,11 @@ final class RequestCodec {
     private static MirrorRequest takeFence(BodyReader body) {
         boolean mayCreate = body.bool();
         boolean hasLineage = body.bool();
-        body.zeros(6);
+        boolean hasCut = body.bool();
+        body.zeros(5);
         DeviceId device = new DeviceId(LabelCodec.takeUuid(body));
         Optional<Lineage> lineage =
-                hasLineage ? Optional.of(LabelCodec.takeLineage(body)) : Optional.empty();
+                hasLineage ? Optional.of(LabelCodec.takeLineage(body, hasCut)) : Optional.empty();
         return new MirrorRequest.Fence(
                 device, LabelCodec.take(body).withLineage(lineage), mayCreate);
     }

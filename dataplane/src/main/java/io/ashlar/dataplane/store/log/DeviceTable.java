@@ -3,6 +3,7 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.crypt.MasterId;
 import io.ashlar.common.crypt.WrappedKey;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -82,6 +83,18 @@ record DeviceTable(
                 to.u32(lineage.generation()).u64(lineage.lastSnapshot());
             }
         }
+        List<MirrorRow> withCut =
+                withLineage.stream()
+                        .filter(row -> row.label().lineage().orElseThrow().knowsOriginCut())
+                        .toList();
+        if (!withCut.isEmpty()) {
+            to.u32(withCut.size());
+            for (MirrorRow row : withCut) {
+                Lineage lineage = row.label().lineage().orElseThrow();
+                to.u64(row.id().value()).u32(lineage.originExtents());
+                to.u64(lineage.originCut().epoch()).u64(lineage.originCut().seq());
+            }
+        }
         return to.toBytes();
     }
 
@@ -110,6 +123,12 @@ record DeviceTable(
             lineages.put(
                     new MirrorId(from.getLong()),
                     new Lineage(from.getLong(), from.getLong(), from.getInt(), from.getLong()));
+        }
+        for (int left = from.hasRemaining() ? from.getInt() : 0; left > 0; left--) {
+            MirrorId mirror = new MirrorId(from.getLong());
+            int extents = from.getInt();
+            Position cut = new Position(from.getLong(), from.getLong());
+            lineages.computeIfPresent(mirror, (_, lineage) -> lineage.withOriginCut(extents, cut));
         }
         rows.replaceAll(row ->
                 row.with(

@@ -51,7 +51,7 @@ class GoldenFramesTest {
                         .orElseThrow();
         Golden clone =
                 GoldenMessages.of(5).stream()
-                        .filter(one -> one.name().equals("fence-clone"))
+                        .filter(one -> one.name().equals("fence-clone-cut"))
                         .findFirst()
                         .orElseThrow();
 

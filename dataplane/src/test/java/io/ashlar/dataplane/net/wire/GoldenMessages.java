@@ -47,6 +47,7 @@ final class GoldenMessages {
     private static final ClusterId CLUSTER =
             ClusterId.parse("00112233-4455-6677-8899-aabbccddeeff");
 
+    private static final Lineage LINEAGE = new Lineage(2, 3, 1, Long.MAX_VALUE);
     private static final DeviceId DEVICE = DeviceId.parse("01234567-89ab-cdef-0123-456789abcdef");
 
     private static final WrappedKey KEY =
@@ -139,24 +140,17 @@ final class GoldenMessages {
                                                     new Admission(44, List.of(45L, 46L))))));
             case 5 ->
                     List.of(
-                            new Golden(
-                                    5,
-                                    "fence-clone",
-                                    to(
-                                            new MirrorRequest.Fence(
-                                                    DEVICE,
-                                                    label().with(Optional.of(KEY))
-                                                            .withLineage(
-                                                                    Optional.of(
-                                                                            new Lineage(
-                                                                                    2,
-                                                                                    3,
-                                                                                    1,
-                                                                                    Long
-                                                                                            .MAX_VALUE))),
-                                                    true))));
+                            fenceOfClone("fence-clone", LINEAGE),
+                            fenceOfClone(
+                                    "fence-clone-cut",
+                                    LINEAGE.withOriginCut(4, new Position(5, 6))));
             default -> throw new IllegalArgumentException("no version " + version);
         };
+    }
+
+    private static Golden fenceOfClone(String name, Lineage lineage) {
+        MirrorLabel label = label().with(Optional.of(KEY)).withLineage(Optional.of(lineage));
+        return new Golden(5, name, to(new MirrorRequest.Fence(DEVICE, label, true)));
     }
 
     private static Map<String, Object> first() {

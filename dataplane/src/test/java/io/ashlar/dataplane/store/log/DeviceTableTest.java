@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.Lineage;
 import io.ashlar.dataplane.store.Standing;
 import java.io.IOException;
@@ -59,6 +60,23 @@ class DeviceTableTest {
         assertEquals(bytes, HexFormat.of().formatHex(table.encode()));
         assertEquals(table, decode(bytes));
         assertEquals(List.of(old), decode(before).rows());
+
+        Lineage withCut = new Lineage(2, 3, 1, 9).withOriginCut(4, new Position(5, 6));
+        table =
+                new DeviceTable(
+                        LIFE,
+                        false,
+                        false,
+                        0,
+                        List.of(old.with(old.label().withLineage(Optional.of(withCut)))));
+        bytes +=
+                "01000000"
+                        + "0700000000000000"
+                        + "04000000"
+                        + "0500000000000000"
+                        + "0600000000000000";
+        assertEquals(bytes, HexFormat.of().formatHex(table.encode()));
+        assertEquals(table, decode(bytes));
     }
 
     @Test
