@@ -57,6 +57,12 @@ rules:
   name: ashlar_cluster_$1
   type: GAUGE
   cache: true
+- pattern: '^ashlar<type=backup, name="(.+)"><>(\w+): '
+  attrNameSnakeCase: true
+  name: ashlar_backup_$2
+  labels: {volume: "$1"}
+  type: GAUGE
+  cache: true
 
 # ---- whatever there are many of: the type is the label ----
 - pattern: '^ashlar<type=(\w+), name="(.+)"><(\w+)>([\d.]+|\+Inf): '

@@ -7,12 +7,15 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -63,6 +66,21 @@ public sealed interface Answer {
         /** Copies the list. */
         public Schedules {
             schedules = List.copyOf(schedules);
+        }
+    }
+
+    /**
+     * Jobs, the oldest first, with living runners and last good backups.
+     *
+     * @param nowMillis the leader's clock, in ms since 1970; 0 if it has only just been elected
+     */
+    record Jobs(List<JobRow> jobs, List<RunnerRow> runners, List<BackupRow> backups, long nowMillis)
+            implements Answer {
+        /** Copies the lists. */
+        public Jobs {
+            jobs = List.copyOf(jobs);
+            runners = List.copyOf(runners);
+            backups = List.copyOf(backups);
         }
     }
 

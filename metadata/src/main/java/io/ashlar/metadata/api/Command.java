@@ -9,12 +9,15 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.VolumePolicy;
 import java.util.List;
@@ -184,6 +187,69 @@ public sealed interface Command {
      * @param device for which it gives way; empty if there are newer ones enough
      */
     record ExpireSnapshot(VolumeId volume, SnapshotId snapshot, String device) implements Command {}
+
+    /**
+     * Creates a job, or changes the one that these volumes have for this store. Answered with
+     * {@code Jobs}.
+     *
+     * @param atMillis by the caller's clock, in ms since 1970
+     */
+    record SetJob(List<String> volumes, Recurrence recurrence, BackupTask task, long atMillis)
+            implements Command {
+        /** Copies the list. */
+        public SetJob {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /** Removes a job and its snapshots, also during a run. Done if there is no such job. */
+    record RemoveJob(long job) implements Command {}
+
+    /**
+     * Asks for a run without waiting for the due time.
+     *
+     * @param epoch that the caller saw; a run of a later epoch satisfies the request
+     */
+    record RequestJob(long job, long epoch) implements Command {}
+
+    /**
+     * The leader's own: gives a job to an idle runner in the next epoch, and plans its snapshots.
+     *
+     * @param epoch of the job's last run
+     * @param now by the leader's clock, in ms since 1970
+     */
+    record StartJob(long job, long epoch, long runner, long now) implements Command {}
+
+    /**
+     * A runner has ended a run; its remaining snapshots are deleted. {@code FENCED} if the job has
+     * another epoch.
+     *
+     * @param complete whether all backups are stored; else the run is repeated
+     * @param failure what went wrong; empty if nothing did
+     */
+    record EndJob(long job, long epoch, boolean complete, String failure) implements Command {}
+
+    /**
+     * Records a stored backup as its volume's last good one, unless that is of a later snapshot.
+     *
+     * @param job that made it, whose snapshot of the volume is deleted; 0 for a manual backup
+     * @param epoch of that job's run; {@code FENCED} if the run has ended
+     */
+    record RecordBackup(BackupRow backup, long job, long epoch) implements Command {}
+
+    /**
+     * Begins the session of a runner.
+     *
+     * @param runner drawn by the process; above 0
+     */
+    record RegisterRunner(long runner, String name) implements Command {}
+
+    /**
+     * Ends the session of a runner. Its job loses its snapshots, and is due again at once.
+     *
+     * @param expired whether the leader missed its heartbeats; else it is stopping
+     */
+    record RemoveRunner(long runner, boolean expired) implements Command {}
 
     /**
      * Makes a volume that has what a snapshot shows, at once and without copying it. Answered with

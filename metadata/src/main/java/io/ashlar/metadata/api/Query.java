@@ -7,6 +7,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotKey;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -62,6 +63,26 @@ public sealed interface Query {
 
     /** All schedules of snapshots. */
     record ListSchedules() implements Query {}
+
+    /**
+     * Jobs, runners and last good backups. Answered with {@code Jobs}.
+     *
+     * @param volumes whose jobs and last good backups are listed; empty for all jobs and no backups
+     */
+    record ListJobs(List<VolumeId> volumes) implements Query {
+        /** Copies the list. */
+        public ListJobs {
+            volumes = List.copyOf(volumes);
+        }
+    }
+
+    /**
+     * Renews a runner's session in the leader's memory. Answered with {@code Jobs}: the runner's
+     * own row if it is registered, and the job that it is to run.
+     *
+     * @param busy whether it cannot start a run now
+     */
+    record RunnerHeartbeat(long runner, boolean busy) implements Query {}
 
     /**
      * All servers and devices.

@@ -42,6 +42,15 @@ public final class Applier {
             case Event.ScheduleFired e -> ScheduleChanges.fired(tables, e);
             case Event.ScheduleFailed e -> ScheduleChanges.failed(tables, e);
             case Event.SnapshotExpired e -> ScheduleChanges.expired(tables, e);
+            case Event.JobSet e -> JobChanges.set(tables, e);
+            case Event.JobRemoved e -> JobChanges.removed(tables, e);
+            case Event.JobRequested e -> JobChanges.requested(tables, e);
+            case Event.JobStarted e -> JobChanges.started(tables, e);
+            case Event.JobNotStarted e -> JobChanges.notStarted(tables, e);
+            case Event.JobEnded e -> JobChanges.ended(tables, e);
+            case Event.BackupRecorded e -> JobChanges.recorded(tables, e);
+            case Event.RunnerRegistered e -> JobChanges.registered(tables, e);
+            case Event.RunnerRemoved e -> JobChanges.removed(tables, e);
             case Event.OriginLeft e -> Heritage.left(tables, e);
             case Event.LeaseGranted e -> LeaseChanges.granted(tables, e);
             case Event.LeaseReleased e -> LeaseChanges.released(tables, e);

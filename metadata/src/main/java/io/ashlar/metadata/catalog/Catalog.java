@@ -85,7 +85,11 @@ public final class Catalog implements MetadataClient {
                 applied,
                 sessionTerm,
                 new Observed(
-                        reports, Reachability.cutOff(tables, reports), Map.of(PEER, Event.LEVEL)));
+                        reports,
+                        Reachability.cutOff(tables, reports),
+                        Map.of(PEER, Event.LEVEL),
+                        Map.of(),
+                        clock.getAsLong()));
     }
 
     /** The tables as they stand, for checkers. */

@@ -120,6 +120,19 @@ public final class Chronicle {
             case Event.SnapshotGivenUp e -> givenUp(e);
             case Event.SnapshotExpired e -> gaveWay(e);
             case Event.ScheduleFailed e -> failed(e);
+            case Event.JobSet e -> JobNews.watch(tables, e.job().id(), atMillis);
+            case Event.JobRemoved e -> JobNews.watch(tables, e.job(), atMillis);
+            case Event.JobNotStarted e -> JobNews.watch(tables, e.job(), atMillis);
+            case Event.JobEnded e -> JobNews.watch(tables, e.job(), atMillis);
+            case Event.RunnerRemoved e ->
+                    tables.runners()
+                            .get(e.runner())
+                            .map(runner -> JobNews.watch(tables, runner.job(), atMillis))
+                            .orElse(NOTHING);
+            case Event.JobRequested _ -> NOTHING;
+            case Event.JobStarted _ -> NOTHING;
+            case Event.BackupRecorded _ -> NOTHING;
+            case Event.RunnerRegistered _ -> NOTHING;
             case Event.LeaseGranted e -> granted(e);
             case Event.MembersChanged e -> members(e);
             case Event.MirrorsRolledBack e -> rolledBack(e);

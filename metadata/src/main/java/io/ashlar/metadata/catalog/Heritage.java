@@ -76,6 +76,7 @@ final class Heritage {
     static void delete(Tables tables, VolumeRow volume) {
         tables.names().remove(volume.name());
         ScheduleChanges.forget(tables, volume.id());
+        JobChanges.forget(tables, volume.id());
         List<SnapshotRow> snapshots = Views.snapshots(tables, volume.id());
         snapshots.forEach(row -> delete(tables, row));
         VolumeRow now = volume.asDeleted().withOrigin(Optional.empty());

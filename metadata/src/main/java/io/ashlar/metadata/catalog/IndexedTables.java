@@ -6,13 +6,16 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -154,6 +157,21 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
     @Override
     public Table<Long, ScheduleRow> schedules() {
         return rows.schedules();
+    }
+
+    @Override
+    public Table<Long, JobRow> jobs() {
+        return rows.jobs();
+    }
+
+    @Override
+    public Table<Long, RunnerRow> runners() {
+        return rows.runners();
+    }
+
+    @Override
+    public Table<VolumeId, BackupRow> backups() {
+        return rows.backups();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.TableRow;
@@ -29,6 +30,8 @@ public record NewBeginning(long seconds) {
             case TableRow.Cluster(ClusterRow cluster) ->
                     new TableRow.Cluster(cluster.sparing(beyond(cluster.next())));
             case TableRow.Volume(VolumeRow volume) -> new TableRow.Volume(free(volume));
+            case TableRow.Job(JobRow job) ->
+                    new TableRow.Job(job.with(job.state().inEpoch(later(job.state().epoch()))));
             default -> row;
         };
     }

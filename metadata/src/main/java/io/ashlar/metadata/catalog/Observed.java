@@ -15,12 +15,14 @@ import java.util.Set;
  *     get no mirrors and no volumes to coordinate
  * @param levels of the log that each peer is known to apply, as {@code id@host:port}
  * @param underWay what the volumes will take of each device that are being made
+ * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first
  */
 public record Observed(
         Map<ServerId, ServerReport> reports,
         Set<ServerId> cutOff,
         Map<String, Integer> levels,
-        Map<DeviceId, Usage> underWay) {
+        Map<DeviceId, Usage> underWay,
+        long nowMillis) {
 
     /** Nothing: a leader that has begun a moment ago. */
     public static final Observed NOTHING = new Observed(Map.of(), Set.of(), Map.of());
@@ -33,6 +35,15 @@ public record Observed(
         underWay = Map.copyOf(underWay);
     }
 
+    /** Without the time. */
+    public Observed(
+            Map<ServerId, ServerReport> reports,
+            Set<ServerId> cutOff,
+            Map<String, Integer> levels,
+            Map<DeviceId, Usage> underWay) {
+        this(reports, cutOff, levels, underWay, 0);
+    }
+
     /** While no volume is being made. */
     public Observed(
             Map<ServerId, ServerReport> reports,
@@ -42,6 +53,6 @@ public record Observed(
     }
 
     Observed with(Map<DeviceId, Usage> making) {
-        return new Observed(reports, cutOff, levels, making);
+        return new Observed(reports, cutOff, levels, making, nowMillis);
     }
 }

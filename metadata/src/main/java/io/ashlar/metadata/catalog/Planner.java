@@ -74,6 +74,14 @@ public final class Planner {
             case Command.RemoveSchedule c -> SchedulePlans.remove(tables, c);
             case Command.FireSchedule c -> SchedulePlans.fire(tables, group.observed(), c);
             case Command.ExpireSnapshot c -> SchedulePlans.expire(tables, c);
+            case Command.SetJob c -> JobPlans.set(tables, group.observed(), c);
+            case Command.RemoveJob c -> JobPlans.remove(tables, c);
+            case Command.RequestJob c -> JobPlans.request(tables, c);
+            case Command.StartJob c -> JobPlans.start(tables, group.observed(), c);
+            case Command.EndJob c -> JobPlans.end(tables, c);
+            case Command.RecordBackup c -> JobPlans.record(tables, c);
+            case Command.RegisterRunner c -> JobPlans.register(tables, c);
+            case Command.RemoveRunner c -> JobPlans.remove(tables, c);
             case Command.CloneSnapshot c -> ClonePlans.clone(tables, group.observed(), c);
             case Command.OriginCopied c -> ClonePlans.copied(tables, c);
             case Command.PublishVolume c -> PublicationPlans.publish(tables, group.observed(), c);

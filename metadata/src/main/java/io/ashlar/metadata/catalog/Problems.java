@@ -121,7 +121,7 @@ final class Problems {
         return problems;
     }
 
-    /** The same, and of snapshots that are not taken when they are due. */
+    /** The same, and of scheduled snapshots and backups that are not made when they are due. */
     List<Problem> ofServersAndSchedules() {
         List<Problem> problems = ofServers();
         for (ScheduleRow schedule : tables.schedules().rows()) {
@@ -138,6 +138,7 @@ final class Problems {
                 }
             }
         }
+        problems.addAll(JobLists.problems(tables, observed.nowMillis()));
         return problems;
     }
 

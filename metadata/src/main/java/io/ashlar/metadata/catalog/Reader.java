@@ -56,6 +56,8 @@ public final class Reader {
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
+            case Query.ListJobs q -> JobLists.answer(tables, group.observed(), q);
+            case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.observed(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ListMirrors q -> mirrorsOn(tables, q);
             case Query.ListInSyncMirrors q -> RollbackPlans.list(tables, q);

@@ -46,6 +46,15 @@ final class Renumbering {
                     new Event.ScheduleFired(
                             e.schedule(), e.moment(), now, snapshots(e.snapshots()));
             case Event.ScheduleSet e -> new Event.ScheduleSet(now, schedule(e.schedule()));
+            case Event.JobSet e -> new Event.JobSet(now, e.job().withId(volume(e.job().id())));
+            case Event.JobStarted e ->
+                    new Event.JobStarted(
+                            e.job(),
+                            e.epoch(),
+                            e.runner(),
+                            e.atMillis(),
+                            now,
+                            snapshots(e.snapshots()));
             default -> throw new IllegalStateException("an event with ids of its own: " + event);
         };
     }

@@ -31,18 +31,24 @@ final class SchedulePlans {
 
     private SchedulePlans() {}
 
-    static Plan set(TablesView tables, Observed observed, Command.SetSchedule c) {
-        if (c.volumes().isEmpty() || c.volumes().size() > SnapshotPlans.MOST_TOGETHER) {
+    /** The ids of volumes that are to be captured at one instant. */
+    static List<VolumeId> volumes(TablesView tables, List<String> names) {
+        if (names.isEmpty() || names.size() > SnapshotPlans.MOST_TOGETHER) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "name 1 to %d volumes, not %d"
-                            .formatted(SnapshotPlans.MOST_TOGETHER, c.volumes().size()));
+                            .formatted(SnapshotPlans.MOST_TOGETHER, names.size()));
         }
         List<VolumeId> volumes =
-                c.volumes().stream().map(name -> SnapshotPlans.volume(tables, name).id()).toList();
+                names.stream().map(name -> SnapshotPlans.volume(tables, name).id()).toList();
         if (new HashSet<>(volumes).size() < volumes.size()) {
             throw new Refusal(ErrorCode.INVALID, "a volume is named twice");
         }
+        return volumes;
+    }
+
+    static Plan set(TablesView tables, Observed observed, Command.SetSchedule c) {
+        List<VolumeId> volumes = volumes(tables, c.volumes());
         if (c.every().seconds() > LONGEST || c.atSeconds() < 0 || c.atSeconds() >= DAY) {
             throw new Refusal(
                     ErrorCode.INVALID,
@@ -157,7 +163,7 @@ final class SchedulePlans {
         }
     }
 
-    private static String time(long millis) {
+    static String time(long millis) {
         return LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC).format(TIME);
     }
 

@@ -272,13 +272,22 @@ final class SnapshotPlans {
         return new Proposed(new Event.SnapshotDeleted(volume.id(), row.id()));
     }
 
+    /** A snapshot that a user wants to delete or clone. */
     static SnapshotRow snapshot(TablesView tables, VolumeRow volume, String name) {
-        return Views.namedSnapshots(tables, volume.id()).stream()
-                .filter(snapshot -> snapshot.name().equals(name))
-                .findFirst()
-                .orElseThrow(() ->
-                        new Refusal(
-                                ErrorCode.NOT_FOUND,
-                                "no snapshot '%s@%s'".formatted(volume.name(), name)));
+        SnapshotRow row =
+                Views.namedSnapshots(tables, volume.id()).stream()
+                        .filter(snapshot -> snapshot.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND,
+                                        "no snapshot '%s@%s'".formatted(volume.name(), name)));
+        if (JobChanges.owns(tables, row)) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "snapshot '%s@%s' belongs to a scheduled backup, and is deleted when that ends; 'ashlar backup unschedule' ends it now"
+                            .formatted(volume.name(), name));
+        }
+        return row;
     }
 }

@@ -8,7 +8,9 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
@@ -40,6 +42,9 @@ public final class TableCopy {
         tables.locations().scan((_, row) -> to.accept(new TableRow.Mirror(row)));
         tables.snapshots().scan((_, row) -> to.accept(new TableRow.Snapshot(row)));
         tables.schedules().scan((_, row) -> to.accept(new TableRow.Schedule(row)));
+        tables.jobs().scan((_, row) -> to.accept(new TableRow.Job(row)));
+        tables.runners().scan((_, row) -> to.accept(new TableRow.Runner(row)));
+        tables.backups().scan((_, row) -> to.accept(new TableRow.Backup(row)));
         tables.requests().scan((id, made) -> to.accept(new TableRow.Request(id, made)));
     }
 
@@ -58,6 +63,9 @@ public final class TableCopy {
             case TableRow.Mirror(var r) -> add("mirror", tables.locations(), r.mirror(), r);
             case TableRow.Snapshot(var r) -> add("snapshot", tables.snapshots(), r.key(), r);
             case TableRow.Schedule(var r) -> add("schedule", tables.schedules(), r.id(), r);
+            case TableRow.Job(var r) -> add("job", tables.jobs(), r.id(), r);
+            case TableRow.Runner(var r) -> add("runner", tables.runners(), r.id(), r);
+            case TableRow.Backup(var r) -> add("backup", tables.backups(), r.volume(), r);
             case TableRow.Request(var id, var made) -> add("request", tables.requests(), id, made);
         }
     }
@@ -80,7 +88,41 @@ public final class TableCopy {
         tables.extents().scan((_, extent) -> check(tables, next, extent));
         countUsage(tables, next);
         tables.snapshots().scan((_, snapshot) -> complete(tables, next, snapshot));
+        tables.jobs().scan((_, job) -> check(tables, next, job));
+        tables.runners().scan((_, runner) -> check(tables, runner));
+        tables.backups()
+                .scan((volume, _) ->
+                        check(
+                                JobChanges.isAlive(tables, volume),
+                                () -> "a backup is of volume " + volume + ", which is missing"));
         Indexes.rebuild(tables);
+    }
+
+    private static void check(Tables tables, Counters next, JobRow job) {
+        check(
+                job.id() > 0 && job.id() < next.nextVolume(),
+                () -> "job " + job.id() + " has an id that was not given out");
+        check(
+                !job.volumes().isEmpty()
+                        && job.volumes().stream().allMatch(id -> JobChanges.isAlive(tables, id)),
+                () -> "a volume of job " + job.id() + " is missing");
+        check(
+                !job.state().running()
+                        || tables.runners()
+                                .get(job.state().runner())
+                                .filter(runner -> runner.job() == job.id())
+                                .isPresent(),
+                () -> "the runner of job " + job.id() + " is missing, or has another job");
+    }
+
+    private static void check(Tables tables, RunnerRow runner) {
+        check(
+                runner.job() == 0
+                        || tables.jobs()
+                                .get(runner.job())
+                                .filter(job -> job.state().runner() == runner.id())
+                                .isPresent(),
+                () -> "the job of runner " + runner.name() + " is missing, or has another runner");
     }
 
     private static void check(Tables tables, DeviceRow device) {

@@ -85,6 +85,13 @@ final class Views {
         return snapshots(tables, volume).stream().filter(row -> !row.deleted()).toList();
     }
 
+    /** The named snapshots without the temporary ones of backup jobs. */
+    static List<SnapshotRow> keptSnapshots(TablesView tables, VolumeId volume) {
+        return namedSnapshots(tables, volume).stream()
+                .filter(row -> !JobChanges.owns(tables, row))
+                .toList();
+    }
+
     private static ServerRow server(TablesView tables, ServerId id) {
         return tables.servers().get(id).orElseThrow();
     }

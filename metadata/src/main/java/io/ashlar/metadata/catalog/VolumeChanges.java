@@ -120,7 +120,7 @@ final class VolumeChanges {
             return new Stale("volume " + e.volume() + " is gone or was granted meanwhile");
         }
         VolumeRow volume = row.get();
-        if (!e.snapshots() && !Views.namedSnapshots(tables, volume.id()).isEmpty()) {
+        if (!e.snapshots() && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
             return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
         }
         Heritage.delete(tables, volume);

@@ -191,7 +191,7 @@ final class VolumePlans {
                     "volume '%s' is published to node '%s'; end that by 'volume unpublish', or force"
                             .formatted(c.name(), row.publications().rows().getFirst().node()));
         }
-        int snapshots = Views.namedSnapshots(tables, id).size();
+        int snapshots = Views.keptSnapshots(tables, id).size();
         if (snapshots > 0 && !c.snapshots()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,

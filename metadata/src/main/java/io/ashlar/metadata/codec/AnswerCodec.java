@@ -34,6 +34,7 @@ final class AnswerCodec {
             case Answer.Snapshots a ->
                     p.getSnapshotsBuilder()
                             .addAllSnapshots(a.snapshots().stream().map(RowCodec::encode).toList());
+            case Answer.Jobs a -> p.setJobs(JobRequestCodec.encode(a));
             case Answer.Schedules a ->
                     p.getSchedulesBuilder()
                             .addAllSchedules(a.schedules().stream().map(RowCodec::encode).toList());
@@ -98,6 +99,7 @@ final class AnswerCodec {
                             p.getSnapshots().getSnapshotsList().stream()
                                     .map(RowCodec::decode)
                                     .toList());
+            case JOBS -> JobRequestCodec.decode(p.getJobs());
             case SCHEDULES ->
                     new Answer.Schedules(
                             p.getSchedules().getSchedulesList().stream()

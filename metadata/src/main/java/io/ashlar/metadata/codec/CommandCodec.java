@@ -55,6 +55,14 @@ public final class CommandCodec {
             case Command.AdvanceSnapshot c -> p.setAdvanceSnapshot(SnapshotCodec.encode(c));
             case Command.GiveUpSnapshot c -> p.setGiveUpSnapshot(SnapshotCodec.encode(c));
             case Command.SetSchedule c -> p.setSetSchedule(ScheduleCodec.encode(c));
+            case Command.SetJob c -> p.setSetJob(JobRequestCodec.encode(c));
+            case Command.RemoveJob c -> p.setRemoveJob(JobRequestCodec.encode(c));
+            case Command.RequestJob c -> p.setRequestJob(JobRequestCodec.encode(c));
+            case Command.StartJob c -> p.setStartJob(JobRequestCodec.encode(c));
+            case Command.EndJob c -> p.setEndJob(JobRequestCodec.encode(c));
+            case Command.RecordBackup c -> p.setRecordBackup(JobRequestCodec.encode(c));
+            case Command.RegisterRunner c -> p.setRegisterRunner(JobRequestCodec.encode(c));
+            case Command.RemoveRunner c -> p.setRemoveRunner(JobRequestCodec.encode(c));
             case Command.RemoveSchedule c ->
                     p.getRemoveScheduleBuilder()
                             .setSchedule(c.schedule())
@@ -170,6 +178,14 @@ public final class CommandCodec {
             case ADVANCE_SNAPSHOT -> SnapshotCodec.decode(p.getAdvanceSnapshot());
             case GIVE_UP_SNAPSHOT -> SnapshotCodec.decode(p.getGiveUpSnapshot());
             case SET_SCHEDULE -> ScheduleCodec.decode(p.getSetSchedule());
+            case SET_JOB -> JobRequestCodec.decode(p.getSetJob());
+            case REMOVE_JOB -> JobRequestCodec.decode(p.getRemoveJob());
+            case REQUEST_JOB -> JobRequestCodec.decode(p.getRequestJob());
+            case START_JOB -> JobRequestCodec.decode(p.getStartJob());
+            case END_JOB -> JobRequestCodec.decode(p.getEndJob());
+            case RECORD_BACKUP -> JobRequestCodec.decode(p.getRecordBackup());
+            case REGISTER_RUNNER -> JobRequestCodec.decode(p.getRegisterRunner());
+            case REMOVE_RUNNER -> JobRequestCodec.decode(p.getRemoveRunner());
             case REMOVE_SCHEDULE ->
                     new Command.RemoveSchedule(
                             p.getRemoveSchedule().getSchedule(),

@@ -93,6 +93,15 @@ public final class EventCodec {
                             .setSchedule(e.schedule())
                             .setSnapshots(e.snapshots());
             case Event.ScheduleFired e -> p.setScheduleFired(ScheduleCodec.encode(e));
+            case Event.JobSet e -> p.setJobSet(JobEventCodec.encode(e));
+            case Event.JobRemoved e -> p.setJobRemoved(JobEventCodec.encode(e));
+            case Event.JobRequested e -> p.setJobRequested(JobEventCodec.encode(e));
+            case Event.JobStarted e -> p.setJobStarted(JobEventCodec.encode(e));
+            case Event.JobNotStarted e -> p.setJobNotStarted(JobEventCodec.encode(e));
+            case Event.JobEnded e -> p.setJobEnded(JobEventCodec.encode(e));
+            case Event.BackupRecorded e -> p.setBackupRecorded(JobEventCodec.encode(e));
+            case Event.RunnerRegistered e -> p.setRunnerRegistered(JobEventCodec.encode(e));
+            case Event.RunnerRemoved e -> p.setRunnerRemoved(JobEventCodec.encode(e));
             case Event.ScheduleFailed e ->
                     p.getScheduleFailedBuilder()
                             .setSchedule(e.schedule())
@@ -202,6 +211,15 @@ public final class EventCodec {
                             p.getScheduleFailed().getMoment(),
                             p.getScheduleFailed().getReason());
             case SNAPSHOT_EXPIRED -> ScheduleCodec.decode(p.getSnapshotExpired());
+            case JOB_SET -> JobEventCodec.decode(p.getJobSet());
+            case JOB_REMOVED -> JobEventCodec.decode(p.getJobRemoved());
+            case JOB_REQUESTED -> JobEventCodec.decode(p.getJobRequested());
+            case JOB_STARTED -> JobEventCodec.decode(p.getJobStarted());
+            case JOB_NOT_STARTED -> JobEventCodec.decode(p.getJobNotStarted());
+            case JOB_ENDED -> JobEventCodec.decode(p.getJobEnded());
+            case BACKUP_RECORDED -> JobEventCodec.decode(p.getBackupRecorded());
+            case RUNNER_REGISTERED -> JobEventCodec.decode(p.getRunnerRegistered());
+            case RUNNER_REMOVED -> JobEventCodec.decode(p.getRunnerRemoved());
             case ORIGIN_LEFT ->
                     new Event.OriginLeft(
                             new VolumeId(p.getOriginLeft().getVolume()),

@@ -54,6 +54,8 @@ public final class QueryCodec {
                             .setGroup(q.group().value())
                             .setStage(RowCodec.encode(q.stage()));
             case Query.ListSchedules() -> p.getListSchedulesBuilder();
+            case Query.ListJobs q -> p.setListJobs(JobRequestCodec.encode(q));
+            case Query.RunnerHeartbeat q -> p.setRunnerHeartbeat(JobRequestCodec.encode(q));
             case Query.ListServers q -> p.getListServersBuilder().setDetails(q.details());
             case Query.ListMirrors q -> {
                 p.setListMirrors(q.server().name());
@@ -101,6 +103,8 @@ public final class QueryCodec {
                                     new SnapshotId(p.getAwaitSnapshots().getGroup()),
                                     RowCodec.decode(p.getAwaitSnapshots().getStage())));
             case LIST_SCHEDULES -> new Ask.Of(new Query.ListSchedules());
+            case LIST_JOBS -> new Ask.Of(JobRequestCodec.decode(p.getListJobs()));
+            case RUNNER_HEARTBEAT -> new Ask.Of(JobRequestCodec.decode(p.getRunnerHeartbeat()));
             case LIST_SERVERS -> new Ask.Of(new Query.ListServers(p.getListServers().getDetails()));
             case LIST_MIRRORS ->
                     new Ask.Of(

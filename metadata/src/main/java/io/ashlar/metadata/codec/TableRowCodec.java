@@ -21,6 +21,9 @@ public final class TableRowCodec {
             case TableRow.Mirror(var r) -> p.setMirror(RowCodec.encode(r));
             case TableRow.Snapshot(var r) -> p.setSnapshot(RowCodec.encode(r));
             case TableRow.Schedule(var r) -> p.setSchedule(RowCodec.encode(r));
+            case TableRow.Job(var r) -> p.setJob(JobCodec.encode(r));
+            case TableRow.Runner(var r) -> p.setRunner(JobCodec.encode(r));
+            case TableRow.Backup(var r) -> p.setBackup(JobCodec.encode(r));
             case TableRow.Request(var id, var made) ->
                     p.getRequestBuilder().setId(IdCodec.uuid(id)).setMade(made.value());
         }
@@ -44,6 +47,9 @@ public final class TableRowCodec {
             case MIRROR -> new TableRow.Mirror(RowCodec.decode(p.getMirror()));
             case SNAPSHOT -> new TableRow.Snapshot(RowCodec.decode(p.getSnapshot()));
             case SCHEDULE -> new TableRow.Schedule(RowCodec.decode(p.getSchedule()));
+            case JOB -> new TableRow.Job(JobCodec.decode(p.getJob()));
+            case RUNNER -> new TableRow.Runner(JobCodec.decode(p.getRunner()));
+            case BACKUP -> new TableRow.Backup(JobCodec.decode(p.getBackup()));
             case REQUEST ->
                     new TableRow.Request(
                             IdCodec.uuid(p.getRequest().getId()),

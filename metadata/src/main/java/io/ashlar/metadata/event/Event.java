@@ -7,6 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
@@ -16,6 +17,7 @@ import io.ashlar.metadata.model.ExtentFlush;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.OverrideRecord;
@@ -317,6 +319,91 @@ public sealed interface Event {
      * @param device that was about to be full; empty if it was one too many
      */
     record SnapshotExpired(VolumeId volume, SnapshotId snapshot, String device) implements Event {}
+
+    /**
+     * A job was created, or has other settings; an existing one keeps its state.
+     *
+     * @param expected for a new job the counters must stand so; its id follows from them
+     * @param job of living volumes, none of which has another job for that store
+     */
+    record JobSet(Counters expected, JobRow job) implements Event {
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return Optional.of(expected);
+        }
+
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /** A job ended, with its snapshots. Precondition: it is there. */
+    record JobRemoved(long job) implements Event {}
+
+    /** A job's next run is due at once. Precondition: it has that epoch. */
+    record JobRequested(long job, long epoch) implements Event {}
+
+    /**
+     * A runner has a job in the epoch after {@code epoch}. Precondition: both are idle.
+     *
+     * @param expected the counters must stand so; the rows carry the ids that follow from it
+     * @param snapshots one for each of the job's volumes
+     */
+    record JobStarted(
+            long job,
+            long epoch,
+            long runner,
+            long atMillis,
+            Counters expected,
+            List<SnapshotRow> snapshots)
+            implements Event {
+        /** Copies the list. */
+        public JobStarted {
+            snapshots = List.copyOf(snapshots);
+        }
+
+        @Override
+        public Optional<Counters> numberedFrom() {
+            return Optional.of(expected);
+        }
+    }
+
+    /**
+     * The attempt after {@code epoch} failed: no snapshots could be planned. Precondition: idle in
+     * that epoch.
+     */
+    record JobNotStarted(long job, long epoch, long atMillis, String reason) implements Event {}
+
+    /** A run ended, and its snapshots did. Precondition: the job is running in that epoch. */
+    record JobEnded(long job, long epoch, boolean complete, String failure) implements Event {}
+
+    /**
+     * A backup is stored. Precondition: the volume is there.
+     *
+     * @param job 0, or it must be running in {@code epoch}; its snapshot of the volume ends
+     */
+    record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /** A runner's session began. Precondition: it had none. */
+    record RunnerRegistered(long runner, String name) implements Event {
+        @Override
+        public int level() {
+            return 7;
+        }
+    }
+
+    /**
+     * A runner's session ended. Precondition: it had one.
+     *
+     * @param failure of the run that it had, if any
+     */
+    record RunnerRemoved(long runner, String failure) implements Event {}
 
     /**
      * A clone inherits nothing any more. Precondition: it did.

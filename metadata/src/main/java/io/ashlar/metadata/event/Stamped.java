@@ -21,7 +21,7 @@ public record Stamped(Event event, long atMillis, boolean renumbered) {
 
     /** With which level of the log it came. */
     public int level() {
-        return Math.max(renumbered ? RENUMBERED : event.level(), atMillis > 0 ? TIMED : 0);
+        return Math.max(event.level(), renumbered ? RENUMBERED : atMillis > 0 ? TIMED : 0);
     }
 
     /**

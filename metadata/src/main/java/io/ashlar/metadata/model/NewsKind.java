@@ -55,5 +55,13 @@ public enum NewsKind {
     /**
      * server, other: the device's path, count: how many of its in-sync mirrors were rolled back.
      */
-    DEVICE_ROLLED_BACK
+    DEVICE_ROLLED_BACK,
+    /** volume: the job's first, count: of its volumes, other: its period, text: its store. */
+    BACKUP_SCHEDULED,
+    /** volume: the job's first, count: of its volumes, text: its store. */
+    BACKUP_UNSCHEDULED,
+    /** volume: the job's first, count: of its volumes, other: the runner, text: what went wrong. */
+    BACKUP_FAILED,
+    /** volume: the job's first, count: of its volumes, other: the runner, text: its store. */
+    BACKUP_RECOVERED
 }

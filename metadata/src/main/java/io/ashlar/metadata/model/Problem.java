@@ -18,6 +18,12 @@ public record Problem(String kind, String subject, String message) {
     /** Snapshots of a volume are not taken when they are due. */
     public static final String SCHEDULE = "schedule";
 
+    /** The scheduled backup of a volume has failed, or is overdue. */
+    public static final String BACKUP = "backup";
+
+    /** Backups are scheduled, and no runner is alive. */
+    public static final String NO_RUNNER = "no-runner";
+
     /** The metadata group bears fewer losses than its number of peers promises. */
     public static final String PEERS = "metadata-peers";
 

@@ -2,7 +2,6 @@ package io.ashlar.metadata.model;
 
 import io.ashlar.common.config.Period;
 import io.ashlar.common.id.VolumeId;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -25,9 +24,6 @@ public record ScheduleRow(
         long lastMillis,
         String failure) {
 
-    /** A Monday, so that weekly ones are taken as a week begins. */
-    private static final long BEGINNING = Duration.ofDays(4).toMillis();
-
     /** Copies the list. */
     public ScheduleRow {
         volumes = List.copyOf(volumes);
@@ -42,17 +38,16 @@ public record ScheduleRow(
 
     /** The last moment of the rhythm, at a time in ms since 1970. */
     public long moment(long now) {
-        long from = BEGINNING + Duration.ofSeconds(atSeconds).toMillis();
-        return from + Math.floorDiv(now - from, length()) * length();
+        return recurrence().latest(now);
     }
 
     /** The next one after that. */
     public long next(long now) {
-        return moment(now) + length();
+        return recurrence().next(now);
     }
 
-    private long length() {
-        return Duration.ofSeconds(every.seconds()).toMillis();
+    private Recurrence recurrence() {
+        return new Recurrence(every, atSeconds);
     }
 
     /**
@@ -60,7 +55,7 @@ public record ScheduleRow(
      * lies far ahead was written by a clock that was wrong.
      */
     public boolean due(long now) {
-        return moment(now) > lastMillis || lastMillis - moment(now) > length();
+        return recurrence().due(lastMillis, now);
     }
 
     /** The same new schedule with another id. */

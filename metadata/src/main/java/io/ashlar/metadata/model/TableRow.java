@@ -33,6 +33,15 @@ public sealed interface TableRow {
     /** Of the table schedules. */
     record Schedule(ScheduleRow row) implements TableRow {}
 
+    /** Of the table jobs. */
+    record Job(JobRow row) implements TableRow {}
+
+    /** Of the table runners. */
+    record Runner(RunnerRow row) implements TableRow {}
+
+    /** Of the table backups. */
+    record Backup(BackupRow row) implements TableRow {}
+
     /**
      * Of the table requests.
      *

@@ -317,6 +317,8 @@ final class CatalogStateMachine extends BaseStateMachine {
             case Ask.Of(Query query) -> {
                 if (query instanceof Query.Heartbeat h) {
                     leadership.heard(h);
+                } else if (query instanceof Query.RunnerHeartbeat h) {
+                    leadership.heard(h);
                 }
                 yield new Reply.Answered(read(query));
             }

@@ -28,7 +28,9 @@ record ClusterReading(
         @Meaning("Servers with a session.") int serversAlive,
         @Meaning("Servers whose session has ended.") int serversExpired,
         @Meaning("Servers that are to give all their mirrors away.") int serversDraining,
-        @Meaning("Devices that have failed.") int devicesFailed) {
+        @Meaning("Devices that have failed.") int devicesFailed,
+        @Meaning("Backup schedules that exist.") int backupSchedules,
+        @Meaning("Runners with a session.") int runnersAlive) {
 
     static ClusterReading of(TablesView tables) {
         List<ServerRow> servers = tables.servers().rows();
@@ -53,7 +55,9 @@ record ClusterReading(
                 alive.size(),
                 count(servers, row -> row.state() == ServerState.EXPIRED),
                 count(servers, ServerRow::draining),
-                count(devices, row -> row.state() == DeviceState.FAILED));
+                count(devices, row -> row.state() == DeviceState.FAILED),
+                tables.jobs().rows().size(),
+                tables.runners().rows().size());
     }
 
     private static <T> int count(List<T> rows, Predicate<T> which) {

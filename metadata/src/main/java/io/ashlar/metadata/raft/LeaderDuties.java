@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.catalog.Handovers;
+import io.ashlar.metadata.catalog.JobScheduler;
 import io.ashlar.metadata.catalog.Observed;
 import io.ashlar.metadata.catalog.Reachability;
 import io.ashlar.metadata.catalog.Reader;
@@ -36,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -79,6 +81,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Reconnects reconnects = new Reconnects();
     private final Repairs repairs = new Repairs();
     private final Schedules schedules = new Schedules();
+    private final JobScheduler jobs =
+            new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
     private final Reachability reachability = new Reachability();
     private final ServerNews serverNews = new ServerNews();
     private final FollowerPulses pulses = new FollowerPulses();
@@ -263,6 +267,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     @Override
+    public void heard(Query.RunnerHeartbeat heartbeat) {
+        jobs.heard(heartbeat);
+    }
+
+    @Override
     public void wanted(Answer.Handover handover) {
         synchronized (handovers) { // the caller may have the tables' lock, which comes after ours
             handovers.want(handover, System.nanoTime());
@@ -351,6 +360,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             sessions.restart();
             repairs.restart();
             schedules.restart();
+            jobs.restart();
             reachability.restart();
             levels.restart();
             agenda.restart();
@@ -433,6 +443,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         if (planning) {
             due.addAll(repairs.due(view, observed.cutOff(), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
+            due.addAll(jobs.due(view, observed.nowMillis(), now));
             serverNews.post(Reader.problems(view, observed));
         }
         probe.learn(view.servers().rows());
@@ -457,7 +468,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .forEach((address, name) ->
                         known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
         Map<ServerId, ServerReport> reports = reachability.reports(view);
-        return new Observed(reports, Reachability.cutOff(view, reports), known);
+        return new Observed(
+                reports,
+                Reachability.cutOff(view, reports),
+                known,
+                Map.of(),
+                System.currentTimeMillis());
     }
 
     /** Called at each look until the log says so, too. */

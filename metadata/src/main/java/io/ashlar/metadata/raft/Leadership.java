@@ -28,6 +28,9 @@ interface Leadership {
     /** A server gave a sign of life. */
     void heard(Query.Heartbeat heartbeat);
 
+    /** A runner sent a heartbeat. */
+    void heard(Query.RunnerHeartbeat heartbeat);
+
     /** A handover is wanted: its holder is to be told. */
     void wanted(Answer.Handover handover);
 

@@ -45,6 +45,7 @@ final class ListQueries implements AutoCloseable {
         return query instanceof Query.ListVolumes
                 || query instanceof Query.ListSnapshots
                 || query instanceof Query.ListSchedules
+                || query instanceof Query.ListJobs
                 || query instanceof Query.ListMirrors
                 || query instanceof Query.ReadNews
                 || (query instanceof Query.ListServers servers && servers.details())

@@ -33,7 +33,7 @@ final class PeerMetrics implements Export {
     /** Files change without the log, too: RocksDB compacts. */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** While this stays the same, so does all that is shown, but for the sizes of files. */
+    /** While this stays the same, so does all that is shown, but for file sizes and backup ages. */
     private record State(
             boolean leading,
             boolean led,
@@ -50,6 +50,7 @@ final class PeerMetrics implements Export {
     private final Instances<GroupReading> peers;
     private final Instances<ClusterReading> clusters;
     private final Instances<ServerReading> servers;
+    private final Instances<BackupReading> backups;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<State> shown = Optional.empty();
     private long shownAt;
@@ -62,6 +63,7 @@ final class PeerMetrics implements Export {
         this.peers = new Instances<>(metrics, "metadata", GroupReading.class);
         this.clusters = new Instances<>(metrics, "cluster", ClusterReading.class);
         this.servers = new Instances<>(metrics, "server", ServerReading.class);
+        this.backups = new Instances<>(metrics, "backup", BackupReading.class);
         Thread.ofPlatform().daemon().name(config.id() + "-metrics").start(this::run);
     }
 
@@ -113,6 +115,9 @@ final class PeerMetrics implements Export {
             clusters.update(
                     state.leading ? Map.of("cluster", tables.read(ClusterReading::of)) : Map.of());
             servers.update(state.leading ? tables.read(ServerReading::of) : Map.of());
+            long now = System.currentTimeMillis();
+            backups.update(
+                    state.leading ? tables.read(view -> BackupReading.of(view, now)) : Map.of());
         }
     }
 

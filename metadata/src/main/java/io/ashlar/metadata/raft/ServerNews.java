@@ -29,8 +29,18 @@ final class ServerNews {
         for (Matter matter : List.copyOf(open)) {
             if (!now.contains(matter)) {
                 open.remove(matter);
-                LOG.info("server '{}' is no longer {}", matter.subject(), matter.kind());
+                LOG.info("{}", resolved(matter));
             }
         }
+    }
+
+    private static String resolved(Matter matter) {
+        return switch (matter.kind()) {
+            case Problem.BACKUP ->
+                    "the scheduled backup of volume '%s' has no problem any more"
+                            .formatted(matter.subject());
+            case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
+            default -> "server '%s' is no longer %s".formatted(matter.subject(), matter.kind());
+        };
     }
 }

@@ -11,14 +11,18 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.codec.JobCodec;
 import io.ashlar.metadata.codec.NewsCodec;
 import io.ashlar.metadata.codec.RowCodec;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -254,6 +258,34 @@ record Column<K, V>(
                     row -> RowCodec.encode(row).toByteArray(),
                     parser("schedules", Rows.ScheduleRow.parser(), RowCodec::decode),
                     _ -> Store.FORMAT);
+
+    static final Column<Long, JobRow> JOBS =
+            new Column<>(
+                    Database.DEFAULT,
+                    "jobs",
+                    Keys::number,
+                    Keys::number,
+                    row -> JobCodec.encode(row).toByteArray(),
+                    parser("jobs", Rows.JobRow.parser(), JobCodec::decode),
+                    _ -> Store.FORMAT);
+
+    static final Column<Long, RunnerRow> RUNNERS =
+            new Column<>(
+                    Database.DEFAULT,
+                    "runners",
+                    Keys::number,
+                    Keys::number,
+                    row -> JobCodec.encode(row).toByteArray(),
+                    parser("runners", Rows.RunnerRow.parser(), JobCodec::decode));
+
+    static final Column<VolumeId, BackupRow> BACKUPS =
+            new Column<>(
+                    Database.DEFAULT,
+                    "backups",
+                    id -> Keys.number(id.value()),
+                    bytes -> new VolumeId(Keys.number(bytes)),
+                    row -> JobCodec.encode(row).toByteArray(),
+                    parser("backups", Rows.BackupRow.parser(), JobCodec::decode));
 
     /** Those with column families, in the order of their numbers. */
     static final List<Column<?, ?>> ALL =

@@ -8,13 +8,16 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.codec.NewsCodec;
 import io.ashlar.metadata.codec.RowCodec;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -116,6 +119,21 @@ record StoredTables(
     @Override
     public Table<Long, ScheduleRow> schedules() {
         return new StoredTable<>(Column.SCHEDULES, bytes);
+    }
+
+    @Override
+    public Table<Long, JobRow> jobs() {
+        return new StoredTable<>(Column.JOBS, bytes);
+    }
+
+    @Override
+    public Table<Long, RunnerRow> runners() {
+        return new StoredTable<>(Column.RUNNERS, bytes);
+    }
+
+    @Override
+    public Table<VolumeId, BackupRow> backups() {
+        return new StoredTable<>(Column.BACKUPS, bytes);
     }
 
     @Override

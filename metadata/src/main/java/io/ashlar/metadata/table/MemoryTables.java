@@ -6,13 +6,16 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -66,6 +69,9 @@ public final class MemoryTables implements Tables {
     private final Table<SnapshotKey, SnapshotRow> snapshots = new Sorted<>(new TreeMap<>());
     private final Table<SnapshotId, VolumeId> planned = new Sorted<>(new TreeMap<>());
     private final Table<Long, ScheduleRow> schedules = new Sorted<>(new TreeMap<>());
+    private final Table<Long, JobRow> jobs = new Sorted<>(new TreeMap<>());
+    private final Table<Long, RunnerRow> runners = new Sorted<>(new TreeMap<>());
+    private final Table<VolumeId, BackupRow> backups = new Sorted<>(new TreeMap<>());
     private final Table<Long, NewsRow> news = new Sorted<>(new TreeMap<>());
     private NewsRange newsRange = NewsRange.EMPTY;
     private Tally tally = Tally.NOTHING;
@@ -147,6 +153,21 @@ public final class MemoryTables implements Tables {
     @Override
     public Table<Long, ScheduleRow> schedules() {
         return schedules;
+    }
+
+    @Override
+    public Table<Long, JobRow> jobs() {
+        return jobs;
+    }
+
+    @Override
+    public Table<Long, RunnerRow> runners() {
+        return runners;
+    }
+
+    @Override
+    public Table<VolumeId, BackupRow> backups() {
+        return backups;
     }
 
     @Override

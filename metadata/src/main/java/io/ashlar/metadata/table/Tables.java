@@ -6,13 +6,16 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -72,6 +75,21 @@ public interface Tables extends TablesView {
 
     @Override
     Table<Long, ScheduleRow> schedules();
+
+    @Override
+    default Table<Long, JobRow> jobs() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<Long, RunnerRow> runners() {
+        return new AbsentTable<>();
+    }
+
+    @Override
+    default Table<VolumeId, BackupRow> backups() {
+        return new AbsentTable<>();
+    }
 
     @Override
     Table<Long, NewsRow> news();

@@ -6,13 +6,16 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerVolume;
@@ -83,6 +86,21 @@ public interface TablesView {
 
     /** Schedule id to its row. */
     TableView<Long, ScheduleRow> schedules();
+
+    /** Job id to its row. */
+    default TableView<Long, JobRow> jobs() {
+        return new AbsentTable<>();
+    }
+
+    /** Runner id to its row. */
+    default TableView<Long, RunnerRow> runners() {
+        return new AbsentTable<>();
+    }
+
+    /** Volume id to its last good backup. */
+    default TableView<VolumeId, BackupRow> backups() {
+        return new AbsentTable<>();
+    }
 
     /** Number to what has happened, the newest few. */
     TableView<Long, NewsRow> news();

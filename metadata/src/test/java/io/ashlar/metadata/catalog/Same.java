@@ -28,6 +28,9 @@ public final class Same {
         assertEquals(rows(expected.snapshots()), rows(actual.snapshots()));
         assertEquals(rows(expected.planned()), rows(actual.planned()));
         assertEquals(rows(expected.schedules()), rows(actual.schedules()));
+        assertEquals(rows(expected.jobs()), rows(actual.jobs()));
+        assertEquals(rows(expected.runners()), rows(actual.runners()));
+        assertEquals(rows(expected.backups()), rows(actual.backups()));
         assertEquals(rows(expected.news()), rows(actual.news()));
         assertEquals(expected.newsRange(), actual.newsRange());
         assertEquals(expected.tally(), actual.tally());

@@ -20,6 +20,8 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.LeaseBasis;
 import io.ashlar.metadata.event.MemberEvent;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.Counters;
@@ -33,6 +35,8 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.NewsKind;
@@ -41,6 +45,8 @@ import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Problem;
 import io.ashlar.metadata.model.Publications;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.ServerRow;
@@ -175,6 +181,17 @@ final class Samples {
     private static final InSyncMirror MEMBER = new InSyncMirror(MIRROR, VOLUME, 4, FLUSHED);
     private static final DeviceGeneration GENERATION = new DeviceGeneration(12, -3);
 
+    private static final JobRow JOB =
+            new JobRow(
+                    310,
+                    List.of(VOLUME, new VolumeId(77)),
+                    new Recurrence(new Period(3600), 9000),
+                    new BackupTask("s3://bucket/a", "/etc/key", new BackupTask.Keep(1, 2, 3, 4, 5)),
+                    new JobState(6, 7, "runner-1", true, AT - 2, AT, AT - 1, 8, "full"));
+    private static final RunnerRow RUNNER = new RunnerRow(7, "runner-1", 310);
+    private static final BackupRow BACKUP =
+            new BackupRow(VOLUME, SNAPSHOT, AT, "/backups", "night");
+
     static List<Event> events() {
         return List.of(
                 new Event.ClusterFormed(CLUSTER),
@@ -263,7 +280,17 @@ final class Samples {
                                         "/disk",
                                         1,
                                         DeviceState.ONLINE,
-                                        GENERATION))));
+                                        GENERATION))),
+                new Event.JobSet(new Counters(310, 2, 3), JOB),
+                new Event.JobRemoved(310),
+                new Event.JobRequested(310, 6),
+                new Event.JobStarted(
+                        310, 6, 7, AT, new Counters(304, 2, 3), List.of(SNAPSHOT_ROW.of(310))),
+                new Event.JobNotStarted(310, 6, AT, "full"),
+                new Event.JobEnded(310, 6, true, "full"),
+                new Event.BackupRecorded(BACKUP, 310, 6),
+                new Event.RunnerRegistered(7, "runner-1"),
+                new Event.RunnerRemoved(7, "gone"));
     }
 
     static List<Command> commands() {
@@ -327,7 +354,15 @@ final class Samples {
                         "a",
                         PEER,
                         NBD,
-                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1, GENERATION))));
+                        List.of(new Command.OfferedDevice(DEVICE, "/disk", 1, GENERATION))),
+                new Command.SetJob(List.of("db", "log"), JOB.recurrence(), JOB.task(), AT),
+                new Command.RemoveJob(310),
+                new Command.RequestJob(310, 6),
+                new Command.StartJob(310, 6, 7, AT),
+                new Command.EndJob(310, 6, true, "full"),
+                new Command.RecordBackup(BACKUP, 310, 6),
+                new Command.RegisterRunner(7, "runner-1"),
+                new Command.RemoveRunner(7, true));
     }
 
     private static final ServerReport REPORT =
@@ -413,7 +448,9 @@ final class Samples {
                 new Ask.Of(
                         new Query.Heartbeat(
                                 SERVER, -9, ServerReport.NONE.withMasterKeys(Set.of(MASTER)))),
-                new Ask.Of(new Query.ListInSyncMirrors(DEVICE, 301)));
+                new Ask.Of(new Query.ListInSyncMirrors(DEVICE, 301)),
+                new Ask.Of(new Query.ListJobs(List.of(VOLUME))),
+                new Ask.Of(new Query.RunnerHeartbeat(7, true)));
     }
 
     static List<Reply> replies() {
@@ -602,6 +639,15 @@ final class Samples {
                                         Map.of(MIRROR, LOCATION_ROW),
                                         Map.of(SERVER, SERVER_ROW),
                                         List.of(),
-                                        SNAPSHOT_ROW.cuts()))));
+                                        SNAPSHOT_ROW.cuts()))),
+                new Reply.Answered(
+                        new Answer.Jobs(List.of(JOB), List.of(RUNNER), List.of(BACKUP), AT)),
+                new Reply.Answered(
+                        new Answer.TablePart(
+                                List.of(
+                                        new TableRow.Job(JOB),
+                                        new TableRow.Runner(RUNNER),
+                                        new TableRow.Backup(BACKUP)),
+                                true)));
     }
 }

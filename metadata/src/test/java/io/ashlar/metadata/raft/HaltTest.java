@@ -73,6 +73,9 @@ class HaltTest {
         public void heard(Query.Heartbeat heartbeat) {}
 
         @Override
+        public void heard(Query.RunnerHeartbeat heartbeat) {}
+
+        @Override
         public void wanted(Answer.Handover handover) {}
 
         @Override

@@ -68,6 +68,18 @@ public record EventsReport(List<Event> events) implements Report {
             case SCHEDULE_FAILED ->
                     "a scheduled snapshot of volume %s was not taken: %s"
                             .formatted(row.volume(), row.text());
+            case BACKUP_SCHEDULED ->
+                    "backups of %s to %s are scheduled every %s"
+                            .formatted(volumes(row), row.text(), row.other());
+            case BACKUP_UNSCHEDULED ->
+                    "backups of %s to %s are no longer scheduled"
+                            .formatted(volumes(row), row.text());
+            case BACKUP_FAILED ->
+                    "the scheduled backup of %s had an error: %s"
+                            .formatted(volumes(row), row.text());
+            case BACKUP_RECOVERED ->
+                    "the scheduled backup of %s to %s works again"
+                            .formatted(volumes(row), row.text());
             case VOLUME_DELETED -> "volume " + row.volume() + " was deleted";
             case VOLUME_TAKEN_OVER ->
                     row.server() + " took over volume " + row.volume() + " from " + row.other();
@@ -97,6 +109,13 @@ public record EventsReport(List<Event> events) implements Report {
             case SETTINGS_CHANGED -> "the cluster's settings were changed";
             case UNKNOWN -> "something that only a later version can tell";
         };
+    }
+
+    /** The volumes of a backup schedule. */
+    private static String volumes(NewsRow row) {
+        return "volume "
+                + row.volume()
+                + (row.count() > 1 ? " and " + (row.count() - 1) + " more" : "");
     }
 
     @Override

@@ -1,0 +1,90 @@
+package io.ashlar.metadata.catalog;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Answers the queries about jobs, and finds what an operator should know of them. */
+final class JobLists {
+    private JobLists() {}
+
+    /** The answer to a command that set a job. */
+    static Answer of(TablesView tables, JobRow job) {
+        return new Answer.Jobs(List.of(job), tables.runners().rows(), List.of(), 0);
+    }
+
+    static Answer answer(TablesView tables, Observed observed, Query.ListJobs q) {
+        Set<VolumeId> wanted = Set.copyOf(q.volumes());
+        return new Answer.Jobs(
+                tables.jobs().rows().stream()
+                        .filter(job ->
+                                wanted.isEmpty()
+                                        || job.volumes().stream().anyMatch(wanted::contains))
+                        .toList(),
+                tables.runners().rows(),
+                q.volumes().stream().flatMap(id -> tables.backups().get(id).stream()).toList(),
+                observed.nowMillis());
+    }
+
+    static Answer answer(TablesView tables, Observed observed, Query.RunnerHeartbeat q) {
+        Optional<RunnerRow> runner = tables.runners().get(q.runner());
+        return new Answer.Jobs(
+                runner.flatMap(row -> tables.jobs().get(row.job())).stream().toList(),
+                runner.stream().toList(),
+                List.of(),
+                observed.nowMillis());
+    }
+
+    /** A missing runner, and each volume whose scheduled backup has failed or is overdue. */
+    static List<Problem> problems(TablesView tables, long now) {
+        List<JobRow> jobs = tables.jobs().rows();
+        List<Problem> problems = new ArrayList<>();
+        if (!jobs.isEmpty() && tables.runners().rows().isEmpty()) {
+            problems.add(
+                    new Problem(
+                            Problem.NO_RUNNER,
+                            "",
+                            "backups are scheduled, but no runner is alive: start 'ashlar runner'"));
+        }
+        for (JobRow job : jobs) {
+            if (job.overdue(now) || !job.state().failure().isEmpty()) {
+                for (VolumeId volume : job.volumes()) {
+                    String name = Views.name(tables, volume);
+                    problems.add(
+                            new Problem(
+                                    Problem.BACKUP,
+                                    name,
+                                    "the scheduled backup of volume '%s' to %s %s"
+                                            .formatted(
+                                                    name, job.task().store(), trouble(job, now))));
+                }
+            }
+        }
+        return problems;
+    }
+
+    private static String trouble(JobRow job, long now) {
+        JobState state = job.state();
+        String failed = (state.failures() > 0 ? "failed: " : "is stored, but ") + state.failure();
+        if (!job.overdue(now)) {
+            return failed;
+        }
+        String overdue = "is overdue (every %s)".formatted(job.recurrence().every());
+        if (state.failures() > 0) {
+            return overdue + " and " + failed;
+        }
+        return overdue
+                + (state.running()
+                        ? ": runner '%s' is still working on it".formatted(state.runnerName())
+                        : ": it waits for an idle runner");
+    }
+}

@@ -1,0 +1,69 @@
+package io.ashlar.metadata.catalog;
+
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The rows of {@code ashlar events} for jobs: changed schedules, failures and recoveries. A run
+ * that succeeds after one that did adds none.
+ */
+final class JobNews {
+    /** A reason may differ in each attempt; later ones show in the job's row only. */
+    private static final int REPORTED_FAILURES = 3;
+
+    private JobNews() {}
+
+    /** Reads a job before an event; the result compares it afterwards. */
+    static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {
+        Optional<JobRow> before = tables.jobs().get(id);
+        return () -> {
+            Optional<JobRow> after = tables.jobs().get(id);
+            return after
+                    .or(() -> before)
+                    .flatMap(job ->
+                            kind(before, after).map(kind -> row(tables, job, kind, atMillis)))
+                    .stream()
+                    .toList();
+        };
+    }
+
+    private static Optional<NewsKind> kind(Optional<JobRow> before, Optional<JobRow> after) {
+        if (after.isEmpty()) {
+            return Optional.of(NewsKind.BACKUP_UNSCHEDULED);
+        }
+        JobState now = after.get().state();
+        if (!before.map(job -> job.with(now)).equals(after)) {
+            return Optional.of(NewsKind.BACKUP_SCHEDULED);
+        }
+        JobState old = before.orElseThrow().state();
+        if (now.failure().equals(old.failure()) || now.failures() > REPORTED_FAILURES) {
+            return Optional.empty();
+        }
+        if (now.failure().isEmpty()) {
+            return Optional.of(NewsKind.BACKUP_RECOVERED);
+        }
+        boolean stillWarning =
+                now.failures() == 0 && old.failures() == 0 && !old.failure().isEmpty();
+        return stillWarning ? Optional.empty() : Optional.of(NewsKind.BACKUP_FAILED);
+    }
+
+    private static NewsRow row(TablesView tables, JobRow job, NewsKind kind, long atMillis) {
+        return new NewsRow(
+                0,
+                atMillis,
+                kind,
+                Views.name(tables, job.volumes().getFirst()),
+                "",
+                kind == NewsKind.BACKUP_SCHEDULED
+                        ? job.recurrence().every().toString()
+                        : job.state().runnerName(),
+                job.volumes().size(),
+                kind == NewsKind.BACKUP_FAILED ? job.state().failure() : job.task().store());
+    }
+}

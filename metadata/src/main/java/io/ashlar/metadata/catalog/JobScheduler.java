@@ -1,0 +1,152 @@
+package io.ashlar.metadata.catalog;
+
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The leader's part of jobs: ends the sessions of silent runners, and gives due jobs to idle ones.
+ * What is due follows from the tables and the time, so a new leader continues where the last one
+ * stopped. Only heartbeats and retry delays are in memory. Thread-safe; time is passed in.
+ */
+public final class JobScheduler {
+    /** A runner's session ends after this long without a heartbeat. */
+    public static final Duration SESSION = Duration.ofSeconds(15);
+
+    /** A runner that has been silent for longer gets no job. */
+    private static final long RESPONSIVE_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /** Of a longer gap between two checks, the rest is a pause of the leader and not of runners. */
+    private static final long MAX_STEP_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
+    private static final Duration LONGEST_RETRY = Duration.ofMinutes(15);
+
+    private record Session(long silentNanos, boolean busy) {}
+
+    private record Retry(long epoch, long atNanos) {}
+
+    private final Map<Long, Session> sessions = new HashMap<>();
+    private final Map<Long, Retry> retries = new HashMap<>();
+    private final DoubleSupplier random;
+    private long checkedAt;
+
+    /**
+     * Begins without having heard any runner.
+     *
+     * @param random numbers from 0 to 1, for the jitter of retries
+     */
+    public JobScheduler(DoubleSupplier random) {
+        this.random = random;
+    }
+
+    /** A new leadership begins: each runner has a full session. */
+    public synchronized void restart() {
+        sessions.clear();
+        retries.clear();
+    }
+
+    /** Counts a heartbeat. */
+    public synchronized void heard(Query.RunnerHeartbeat heartbeat) {
+        sessions.put(heartbeat.runner(), new Session(0, heartbeat.busy()));
+    }
+
+    /**
+     * The commands that the leader has to propose now.
+     *
+     * @param now in ms since 1970: decides which jobs are due
+     * @param nanos of any monotonic clock: measures sessions and retry delays
+     */
+    public synchronized List<Command> due(TablesView tables, long now, long nanos) {
+        List<Command> due = new ArrayList<>();
+        List<RunnerRow> idle = checkSessions(tables, nanos, due);
+        List<JobRow> jobs = tables.jobs().rows();
+        retries.keySet().retainAll(jobs.stream().map(JobRow::id).collect(Collectors.toSet()));
+        // The job that started longest ago goes first, so that none starves.
+        List<JobRow> waiting =
+                jobs.stream()
+                        .filter(job -> isDue(job, now, nanos))
+                        .sorted(Comparator.comparingLong(job -> job.state().startedMillis()))
+                        .toList();
+        for (JobRow job : waiting.subList(0, Math.min(waiting.size(), idle.size()))) {
+            RunnerRow runner = choose(job.state(), idle);
+            idle.remove(runner);
+            due.add(new Command.StartJob(job.id(), job.state().epoch(), runner.id(), now));
+        }
+        return due;
+    }
+
+    /** Adds the ends of sessions to {@code due}, and returns the runners that can take a job. */
+    private List<RunnerRow> checkSessions(TablesView tables, long nanos, List<Command> due) {
+        long step = Math.clamp(nanos - checkedAt, 0, MAX_STEP_NANOS);
+        checkedAt = nanos;
+        Map<Long, Session> before = Map.copyOf(sessions);
+        sessions.clear();
+        List<RunnerRow> idle = new ArrayList<>();
+        for (RunnerRow runner : tables.runners().rows()) {
+            Session last = before.getOrDefault(runner.id(), new Session(0, true));
+            long silent = last.silentNanos + step;
+            sessions.put(runner.id(), new Session(silent, last.busy));
+            if (silent > SESSION.toNanos()) {
+                due.add(new Command.RemoveRunner(runner.id(), true));
+            } else if (runner.job() == 0 && !last.busy && silent <= RESPONSIVE_NANOS) {
+                idle.add(runner);
+            }
+        }
+        return idle;
+    }
+
+    private boolean isDue(JobRow job, long now, long nanos) {
+        JobState state = job.state();
+        // Snapshots and backups are named after the second in which their run started.
+        if (state.running() || now / 1000 == state.startedMillis() / 1000) {
+            return false;
+        }
+        if (state.requested()) {
+            return true;
+        }
+        if (state.failures() == 0) {
+            return job.recurrence().due(state.startedMillis(), now);
+        }
+        Retry retry = retries.get(job.id());
+        if (retry == null || retry.epoch != state.epoch()) {
+            retry = new Retry(state.epoch(), nanos + retryDelayNanos(job));
+            retries.put(job.id(), retry);
+        }
+        return nanos - retry.atNanos >= 0;
+    }
+
+    /** Doubles with each failure, up to a quarter of the period; drawn from the upper half. */
+    private long retryDelayNanos(JobRow job) {
+        long limit =
+                Math.min(
+                        LONGEST_RETRY.toNanos(),
+                        Duration.ofMillis(job.recurrence().millis() / 4).toNanos());
+        long ceiling =
+                Math.min(limit, FIRST_RETRY.toNanos() << Math.min(job.state().failures() - 1, 10));
+        return (long) (ceiling * (1 + random.getAsDouble()) / 2);
+    }
+
+    /** After a failure another runner is tried: the last one may lack the key file or the mount. */
+    private RunnerRow choose(JobState state, List<RunnerRow> idle) {
+        List<RunnerRow> others =
+                idle.stream()
+                        .filter(row ->
+                                state.failures() == 0 || !row.name().equals(state.runnerName()))
+                        .toList();
+        List<RunnerRow> candidates = others.isEmpty() ? idle : others;
+        return candidates.get(
+                Math.min(candidates.size() - 1, (int) (random.getAsDouble() * candidates.size())));
+    }
+}

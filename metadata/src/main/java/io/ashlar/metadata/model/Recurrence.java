@@ -1,0 +1,39 @@
+package io.ashlar.metadata.model;
+
+import io.ashlar.common.config.Period;
+import java.time.Duration;
+
+/**
+ * When something is due again and again. Times are in ms since 1970.
+ *
+ * @param every from one due time to the next
+ * @param atSeconds after midnight UTC: one of the due times
+ */
+public record Recurrence(Period every, long atSeconds) {
+    /** A Monday, so that weekly due times are at the start of a week. */
+    private static final long BEGINNING = Duration.ofDays(4).toMillis();
+
+    /** The latest due time that is not after {@code now}. */
+    public long latest(long now) {
+        long from = BEGINNING + Duration.ofSeconds(atSeconds).toMillis();
+        return from + Math.floorDiv(now - from, millis()) * millis();
+    }
+
+    /** The first due time after {@code now}. */
+    public long next(long now) {
+        return latest(now) + millis();
+    }
+
+    /**
+     * Whether a due time has passed since {@code last}. A {@code last} that is more than a period
+     * ahead came from a wrong clock, and delays nothing.
+     */
+    public boolean due(long last, long now) {
+        return latest(now) > last || last - latest(now) > millis();
+    }
+
+    /** The period in ms. */
+    public long millis() {
+        return Duration.ofSeconds(every.seconds()).toMillis();
+    }
+}

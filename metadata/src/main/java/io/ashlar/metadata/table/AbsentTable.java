@@ -1,0 +1,33 @@
+package io.ashlar.metadata.table;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/** A table that an implementation of {@link Tables} predates: empty, and not writable. */
+final class AbsentTable<K, V> implements Table<K, V> {
+    @Override
+    public Optional<V> get(K key) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void scan(BiConsumer<? super K, ? super V> visitor) {}
+
+    @Override
+    public void scan(K first, K last, BiConsumer<? super K, ? super V> visitor) {}
+
+    @Override
+    public List<Map.Entry<K, V>> page(K first, K last, int most) {
+        return List.of();
+    }
+
+    @Override
+    public void put(K key, V row) {
+        throw new UnsupportedOperationException("these tables cannot store " + row);
+    }
+
+    @Override
+    public void remove(K key) {}
+}

@@ -1,0 +1,477 @@
+package io.ashlar.metadata.catalog;
+
+import static io.ashlar.metadata.catalog.Cluster.ABLE;
+import static io.ashlar.metadata.catalog.Cluster.GIB;
+import static io.ashlar.metadata.catalog.Cluster.createVolume;
+import static io.ashlar.metadata.catalog.Cluster.server;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Backup jobs from their schedule to the end of a run, with runners that fail. */
+class JobsTest {
+    private static final Answer DONE = new Answer.Done();
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final BackupTask TASK = new BackupTask("/backups", "", BackupTask.Keep.ALL);
+
+    private long now = Instant.parse("2026-12-23T13:10:00Z").toEpochMilli();
+    private final Catalog catalog = new Catalog(Cluster.ID, Duration.ofSeconds(2), () -> now);
+    private final TablesView tables = catalog.tables();
+    private final JobScheduler leader = new JobScheduler(() -> 1);
+    private final Set<Long> heartbeats = new TreeSet<>();
+
+    @BeforeEach
+    void begin() {
+        catalog.submit(Cluster.register(1, 1));
+        catalog.ask(new Query.Heartbeat(server(1), 1, ABLE));
+        catalog.submit(createVolume("data", GIB, 1));
+        catalog.submit(createVolume("log", GIB, 1));
+    }
+
+    private Command hourly(BackupTask task, String... volumes) {
+        return new Command.SetJob(
+                List.of(volumes), new Recurrence(Period.parse("1h"), 0), task, now);
+    }
+
+    private long schedule(String... volumes) {
+        return assertInstanceOf(Answer.Jobs.class, catalog.submit(hourly(TASK, volumes)))
+                .jobs()
+                .getFirst()
+                .id();
+    }
+
+    private void startRunner(long id) {
+        assertEquals(DONE, catalog.submit(new Command.RegisterRunner(id, "r" + id)));
+        heartbeats.add(id);
+    }
+
+    /** The leader checks once a second. */
+    private void pass(long seconds) {
+        for (long i = 0; i < seconds; i++) {
+            now += 1000;
+            heartbeats.forEach(id -> leader.heard(new Query.RunnerHeartbeat(id, false)));
+            leader.due(tables, now, now * 1_000_000).forEach(catalog::submit);
+        }
+    }
+
+    private long secondsUntilRunning(long job) {
+        long seconds = 0;
+        while (!state(job).running() && seconds < 2 * HOUR.toSeconds()) {
+            pass(1);
+            seconds++;
+        }
+        return seconds;
+    }
+
+    private JobState state(long job) {
+        return tables.jobs().get(job).orElseThrow().state();
+    }
+
+    private static BackupRow backupOf(SnapshotRow row) {
+        return new BackupRow(row.volume(), row.id(), row.atMillis(), TASK.store(), row.name());
+    }
+
+    private List<SnapshotRow> takeSnapshots() {
+        for (SnapshotRow row : tables.snapshots().rows()) {
+            catalog.submit(new Command.AcquireLease(row.volume(), Cluster.holder(1, 1), false));
+            VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+            assertEquals(
+                    DONE,
+                    catalog.submit(
+                            new Command.SnapshotTaken(
+                                    row.volume(), row.id(), 1, Cluster.cuts(volume, 1, 9))));
+        }
+        return tables.snapshots().rows();
+    }
+
+    private void succeed(long job) {
+        long epoch = state(job).epoch();
+        for (SnapshotRow row : takeSnapshots()) {
+            assertEquals(DONE, catalog.submit(new Command.RecordBackup(backupOf(row), job, epoch)));
+        }
+        assertEquals(DONE, catalog.submit(new Command.EndJob(job, epoch, true, "")));
+    }
+
+    private void fail(long job, String reason) {
+        assertEquals(
+                DONE, catalog.submit(new Command.EndJob(job, state(job).epoch(), false, reason)));
+    }
+
+    private void assertRefused(ErrorCode code, String text, Command command) {
+        Answer.Rejected rejected = assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
+        assertEquals(code, rejected.code(), rejected.message());
+        assertTrue(rejected.message().contains(text), rejected.message());
+    }
+
+    private List<NewsKind> news() {
+        return tables.news().rows().stream()
+                .map(NewsRow::kind)
+                .filter(kind -> kind.name().matches("(BACKUP|SNAPSHOT).*"))
+                .toList();
+    }
+
+    private List<String> problems() {
+        return ((Answer.Status) catalog.ask(new Query.ShowStatus()))
+                .problems().stream().map(Problem::message).toList();
+    }
+
+    private List<TableRow> copy() {
+        List<TableRow> rows = new ArrayList<>();
+        TableCopy.read(tables, rows::add);
+        return rows;
+    }
+
+    @Test
+    void runsAtOnceAndThenEveryPeriodWithoutAddingRowsOrEvents() {
+        startRunner(1);
+        long job = schedule("data");
+        assertEquals(1, secondsUntilRunning(job));
+        succeed(job);
+        int rows = copy().size();
+        for (int cycle = 0; cycle < 3; cycle++) {
+            secondsUntilRunning(job);
+            assertEquals(0, now % HOUR.toMillis());
+            succeed(job);
+        }
+        assertEquals(4, state(job).epoch());
+        assertEquals(rows, copy().size());
+        assertEquals(List.of(), tables.snapshots().rows());
+        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED), news());
+        assertEquals(now, tables.backups().rows().getFirst().atMillis());
+    }
+
+    @Test
+    void aSuccessorTakesOverWithinAMinuteAndTheDeposedRunnerChangesNothing() {
+        startRunner(1);
+        long job = schedule("data");
+        pass(1);
+        SnapshotRow first = takeSnapshots().getFirst();
+        startRunner(2);
+        heartbeats.remove(1L);
+        pass(JobScheduler.SESSION.toSeconds() + 2);
+
+        assertEquals(2, state(job).runner());
+        assertEquals(2, state(job).epoch());
+        assertEquals(Optional.empty(), tables.snapshots().get(first.key()));
+        Answer.Jobs told = (Answer.Jobs) catalog.ask(new Query.RunnerHeartbeat(1, true));
+        assertEquals(new Answer.Jobs(List.of(), List.of(), List.of(), now), told);
+        startRunner(1);
+        List<TableRow> before = copy();
+        assertRefused(
+                ErrorCode.FENCED, "has ended", new Command.RecordBackup(backupOf(first), job, 1));
+        assertRefused(ErrorCode.FENCED, "has ended", new Command.EndJob(job, 1, true, ""));
+        assertRefused(ErrorCode.FENCED, "has ended", new Command.EndJob(job, 1, false, "late"));
+        assertEquals(before, copy());
+
+        succeed(job);
+        assertEquals(
+                List.of(
+                        NewsKind.BACKUP_SCHEDULED,
+                        NewsKind.BACKUP_FAILED,
+                        NewsKind.BACKUP_RECOVERED),
+                news());
+    }
+
+    @Test
+    void noSnapshotRemainsIfNoRunnerEverReturns() {
+        startRunner(1);
+        schedule("data");
+        pass(1);
+        assertEquals(1, takeSnapshots().size());
+        heartbeats.clear();
+        pass(3 * HOUR.toSeconds());
+        assertEquals(List.of(), tables.snapshots().rows());
+        assertEquals(
+                List.of(
+                        "backups are scheduled, but no runner is alive: start 'ashlar runner'",
+                        "the scheduled backup of volume 'data' to /backups is overdue (every 1h) and failed: runner 'r1' stopped sending heartbeats"),
+                problems());
+    }
+
+    @Test
+    void aPauseOfTheLeaderEndsNoSession() {
+        startRunner(1);
+        pass(1);
+        heartbeats.clear();
+        now += HOUR.toMillis();
+        pass(1);
+        assertEquals(1, tables.runners().rows().size());
+    }
+
+    @Test
+    void aRunnerThatIsBusyOrSilentGetsNoJob() {
+        startRunner(1);
+        pass(1);
+        heartbeats.clear();
+        pass(6);
+        long job = schedule("data");
+        pass(1);
+        leader.heard(new Query.RunnerHeartbeat(1, true));
+        pass(1);
+        assertEquals(0, state(job).epoch());
+    }
+
+    @Test
+    void removingAScheduleDeletesItsSnapshotsAndFreesItsRunner() {
+        startRunner(1);
+        long job = schedule("data", "log");
+        pass(1);
+        assertEquals(2, tables.snapshots().rows().size());
+        assertEquals(DONE, catalog.submit(new Command.RemoveJob(job)));
+        assertEquals(DONE, catalog.submit(new Command.RemoveJob(job)));
+        assertEquals(List.of(), tables.snapshots().rows());
+        assertEquals(List.of(new RunnerRow(1, "r1", 0)), tables.runners().rows());
+        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED, NewsKind.BACKUP_UNSCHEDULED), news());
+    }
+
+    @Test
+    void aScheduleEndsWithItsVolumeAndDoesNotFollowTheName() {
+        startRunner(1);
+        long job = schedule("data");
+        pass(1);
+        succeed(job);
+        secondsUntilRunning(job);
+        takeSnapshots();
+        assertEquals(DONE, catalog.submit(new Command.DeleteVolume("data", true)));
+        catalog.submit(
+                new Command.CreateVolume(new UUID(9, 9), "data", GIB, 0, new VolumePolicy(1, 1)));
+        pass(HOUR.toSeconds());
+        assertEquals(List.of(), tables.snapshots().rows());
+        assertEquals(List.of(), tables.jobs().rows());
+        assertEquals(List.of(), tables.backups().rows());
+        assertEquals(List.of(new RunnerRow(1, "r1", 0)), tables.runners().rows());
+    }
+
+    @Test
+    void usersCannotDeleteOrCloneTheSnapshotOfARun() {
+        startRunner(1);
+        schedule("data");
+        pass(1);
+        String name = takeSnapshots().getFirst().name();
+        assertRefused(
+                ErrorCode.IN_USE, "scheduled backup", new Command.DeleteSnapshot("data", name));
+        assertRefused(
+                ErrorCode.IN_USE,
+                "scheduled backup",
+                new Command.CloneSnapshot(
+                        new UUID(9, 9), "data", name, "copy", 0, new VolumePolicy(1, 1)));
+    }
+
+    @Test
+    void theSnapshotOfARunIsDeletedWhenADeviceGetsFull() {
+        startRunner(1);
+        schedule("data");
+        pass(1);
+        takeSnapshots();
+        ServerReport full =
+                new ServerReport(
+                        "",
+                        List.of(),
+                        List.of(new ServerReport.DeviceSpace(Cluster.device(1), 100 * GIB, 0)));
+        new Schedules().due(tables, Map.of(server(1), full), now, 0).forEach(catalog::submit);
+        assertEquals(List.of(), tables.snapshots().rows());
+    }
+
+    @Test
+    void aFailureIsRetriedWithBackoffUpToAQuarterOfThePeriodAndReportedOnce() {
+        startRunner(1);
+        long job = schedule("data");
+        pass(1);
+        List<Long> delays = new ArrayList<>();
+        for (int attempt = 0; attempt < 9; attempt++) {
+            fail(job, "the store\nis full");
+            delays.add(secondsUntilRunning(job) - 1);
+        }
+        assertEquals(List.of(10L, 20L, 40L, 80L, 160L, 320L, 640L, 900L, 900L), delays);
+        assertEquals(List.of(NewsKind.BACKUP_SCHEDULED, NewsKind.BACKUP_FAILED), news());
+        assertEquals(
+                List.of(
+                        "the scheduled backup of volume 'data' to /backups failed: the store is full"),
+                problems());
+        succeed(job);
+        assertEquals(List.of(), problems());
+    }
+
+    @Test
+    void aRetryGoesToAnotherRunnerAndNewSettingsAreTriedAtOnce() {
+        startRunner(1);
+        startRunner(2);
+        long job = schedule("data");
+        pass(1);
+        long first = state(job).runner();
+        fail(job, "no such key file");
+        catalog.submit(hourly(new BackupTask(TASK.store(), "/etc/key", TASK.keep()), "data"));
+        assertEquals(1, secondsUntilRunning(job));
+        assertNotEquals(first, state(job).runner());
+        assertEquals(1, tables.jobs().rows().size());
+    }
+
+    @Test
+    void aFailedPruneIsShownAndDoesNotRepeatTheBackup() {
+        startRunner(1);
+        long job = schedule("data");
+        pass(1);
+        Command end = new Command.EndJob(job, 1, true, "pruning failed");
+        assertEquals(DONE, catalog.submit(end));
+        assertEquals(DONE, catalog.submit(end));
+        assertEquals(
+                List.of(
+                        "the scheduled backup of volume 'data' to /backups is stored, but pruning failed"),
+                problems());
+        secondsUntilRunning(job);
+        assertEquals(0, now % HOUR.toMillis());
+    }
+
+    @Test
+    void aRepeatedRequestCausesOneRun() {
+        startRunner(1);
+        long job = schedule("data");
+        pass(1);
+        succeed(job);
+        Command request = new Command.RequestJob(job, 1);
+        assertEquals(DONE, catalog.submit(request));
+        assertEquals(1, secondsUntilRunning(job));
+        assertEquals(DONE, catalog.submit(request));
+        succeed(job);
+        pass(60);
+        assertEquals(2, state(job).epoch());
+    }
+
+    @Test
+    void aRunWhoseSnapshotCannotBePlannedFailsVisibly() {
+        startRunner(1);
+        long job = schedule("data");
+        catalog.submit(
+                new Command.PlanSnapshots(
+                        new UUID(1, 1),
+                        IntStream.range(0, SnapshotPlans.MOST)
+                                .mapToObj(n -> new Command.WantedSnapshot("data", "s" + n))
+                                .toList(),
+                        0));
+        pass(5);
+        assertEquals(1, state(job).failures());
+        assertTrue(problems().getFirst().contains("has 250 snapshots"), problems().toString());
+        assertEquals(0, tables.runners().rows().getFirst().job());
+    }
+
+    @Test
+    void aManualBackupCountsUnlessItIsOfAnEarlierSnapshot() {
+        catalog.submit(
+                new Command.PlanSnapshots(
+                        new UUID(1, 1),
+                        List.of(
+                                new Command.WantedSnapshot("data", "a"),
+                                new Command.WantedSnapshot("data", "b")),
+                        now));
+        List<SnapshotRow> snapshots = takeSnapshots();
+        for (SnapshotRow row : snapshots.reversed()) {
+            assertEquals(DONE, catalog.submit(new Command.RecordBackup(backupOf(row), 0, 0)));
+        }
+        Query query = new Query.ListJobs(List.of(snapshots.getFirst().volume()));
+        assertEquals(
+                List.of(backupOf(snapshots.getLast())),
+                ((Answer.Jobs) catalog.ask(query)).backups());
+        assertEquals(snapshots, tables.snapshots().rows());
+    }
+
+    @Test
+    void refusesWhatCannotWork() {
+        schedule("data", "log");
+        assertRefused(ErrorCode.NOT_FOUND, "no volume 'dta'", hourly(TASK, "dta"));
+        assertRefused(ErrorCode.INVALID, "twice", hourly(TASK, "data", "data"));
+        assertRefused(ErrorCode.ALREADY_EXISTS, "data,log", hourly(TASK, "data"));
+        assertRefused(
+                ErrorCode.INVALID,
+                "one line",
+                hourly(new BackupTask("a\nb", "", TASK.keep()), "data"));
+        assertRefused(
+                ErrorCode.INVALID,
+                "negative",
+                hourly(new BackupTask("/b", "", new BackupTask.Keep(0, 0, -1, 0, 0)), "data"));
+        assertRefused(
+                ErrorCode.INVALID,
+                "a year",
+                new Command.SetJob(
+                        List.of("data"), new Recurrence(Period.parse("60w"), 0), TASK, now));
+        assertRefused(ErrorCode.INVALID, "runner", new Command.RegisterRunner(1, "a b"));
+    }
+
+    @Test
+    void nothingOfJobsIsWrittenWhileAPeerRunsAnEarlierVersion() {
+        String old = "m1@127.0.0.1:7100";
+        GroupState group =
+                new GroupState(
+                        List.of(old),
+                        "m1",
+                        0,
+                        Duration.ZERO,
+                        new Observed(Cluster.able(tables), Set.of(), Map.of(old, 6)));
+        BackupRow backup = new BackupRow(new VolumeId(1), new SnapshotId(2), now, "/b", "n");
+        for (Command command :
+                List.of(
+                        hourly(TASK, "data"),
+                        new Command.RegisterRunner(1, "r"),
+                        new Command.RecordBackup(backup, 0, 0))) {
+            Answer answer =
+                    assertInstanceOf(Plan.Answered.class, Planner.plan(tables, group, command))
+                            .answer();
+            assertEquals(
+                    ErrorCode.WRONG_VERSION,
+                    assertInstanceOf(Answer.Rejected.class, answer).code());
+        }
+    }
+
+    @Test
+    void aCopyWithoutTheRunnerOfARunningJobIsRefusedAndAnImportRaisesEpochs() {
+        startRunner(1);
+        long job = schedule("data");
+        pass(1);
+        MemoryTables imported = new MemoryTables();
+        copy().stream()
+                .filter(row -> !(row instanceof TableRow.Runner))
+                .map(new NewBeginning(5000)::of)
+                .forEach(row -> TableCopy.put(imported, row));
+        StorageException e =
+                assertThrows(StorageException.class, () -> TableCopy.complete(imported));
+        assertTrue(String.valueOf(e.getMessage()).contains("the runner of job"));
+        assertEquals(5000, imported.jobs().get(job).orElseThrow().state().epoch());
+    }
+}
