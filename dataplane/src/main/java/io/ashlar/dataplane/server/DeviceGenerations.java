@@ -9,10 +9,8 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredGeneration;
 import io.ashlar.dataplane.store.StoredMirror;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceGeneration;
 import io.ashlar.metadata.model.DeviceRow;
 import java.io.IOException;
@@ -48,7 +46,7 @@ final class DeviceGenerations {
     }
 
     /**
-     * The devices with the generations to register. Each device advances once in a process.
+     * The devices with the generations to register. A device advances once each time it is opened.
      *
      * @throws StorageException if the metadata group does not answer
      */
@@ -73,13 +71,8 @@ final class DeviceGenerations {
     }
 
     private Map<DeviceId, DeviceGeneration> registered() {
-        return switch (client.ask(new Query.ListServers())) {
-            case Answer.Servers found ->
-                    found.devices().stream()
-                            .collect(Collectors.toMap(DeviceRow::id, DeviceRow::generation));
-            case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
-            case Answer other -> throw new IllegalStateException("to a list of servers: " + other);
-        };
+        return ServerList.read(client).devices().stream()
+                .collect(Collectors.toMap(DeviceRow::id, DeviceRow::generation));
     }
 
     private Opened advance(OfferedDevice device, DeviceGeneration registered) {
@@ -111,6 +104,11 @@ final class DeviceGenerations {
 
     private Opened of(DeviceId device) {
         return Objects.requireNonNull(opened.get(device), "a device that was never offered");
+    }
+
+    /** A device was closed. Its disk may hold another image when it is opened again. */
+    synchronized void forget(DeviceStore device) {
+        opened.remove(device.device());
     }
 
     /** Whether an offered device is an older image of itself. */

@@ -23,8 +23,6 @@ final class FlushReports {
     /** Between two reports. The first flush after a longer pause is reported at once. */
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    private static final int MAX_BATCH = 1000;
-
     /** A leader of an earlier version refuses reports. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
 
@@ -66,7 +64,7 @@ final class FlushReports {
         }
         List<ExtentFlush> batch;
         synchronized (this) {
-            batch = pending.values().stream().limit(MAX_BATCH).toList();
+            batch = pending.values().stream().limit(ExtentFlush.MAX_PER_REPORT).toList();
         }
         if (batch.isEmpty()) {
             return;

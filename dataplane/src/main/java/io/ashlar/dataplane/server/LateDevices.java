@@ -11,8 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes in devices whose disks are mounted late. The cluster is asked first: what lies on a disk
- * that belongs to another server would else be given up here, for the tables place it there.
+ * Takes in devices that a server cannot use at its start: those whose disks are mounted late, and
+ * those that were rolled back. A device is registered first: the mirrors on a disk that belongs to
+ * another server would otherwise be dropped here, because the tables place them there. Runs on one
+ * thread at a time.
  */
 final class LateDevices {
 
@@ -21,59 +23,99 @@ final class LateDevices {
     private final OpenDevices devices;
     private final Consumer<List<OfferedDevice>> offer;
     private final Consumer<LogStore> take;
-    private final List<LogStore> waiting = new ArrayList<>();
+    private final Consumer<LogStore> dropped;
+    private final List<LogStore> unregistered = new ArrayList<>();
+    private final List<LogStore> registered = new ArrayList<>();
+
+    /** Whether the tables list a device as online that was closed. */
+    private boolean withdrawalDue;
 
     /**
      * Of a server.
      *
-     * @param offer tells the cluster which devices the server has; throws if it refuses them
-     * @param take from now on the device is used
+     * @param offer registers the server's devices, and all others as failed; throws if it is
+     *     refused
+     * @param take starts using a registered device; throws if it cannot be used
+     * @param dropped told of a device that was closed again
      */
-    LateDevices(OpenDevices devices, Consumer<List<OfferedDevice>> offer, Consumer<LogStore> take) {
+    LateDevices(
+            OpenDevices devices,
+            Consumer<List<OfferedDevice>> offer,
+            Consumer<LogStore> take,
+            Consumer<LogStore> dropped) {
         this.devices = devices;
         this.offer = offer;
         this.take = take;
+        this.dropped = dropped;
     }
 
     /**
-     * Takes in devices that are open, but cannot be used before the metadata group has answered.
-     * What fails now is tried again by {@link #look}.
+     * Takes in devices that are open and registered. What fails now is tried again by {@link
+     * #look}.
      */
     void admit(List<LogStore> open) {
-        waiting.addAll(open);
+        registered.addAll(open);
         try {
-            if (!open.isEmpty()) {
-                look();
-            }
+            takeRegistered();
         } catch (StorageException e) {
             LOG.warn("{}", e.getMessage());
         }
     }
 
-    /** Whether any is yet to come; on the thread that looks. */
+    /** Whether {@link #look} has work. */
     boolean awaitsAny() {
-        return !waiting.isEmpty() || devices.lacksAny();
+        return !unregistered.isEmpty()
+                || !registered.isEmpty()
+                || withdrawalDue
+                || devices.lacksAny();
     }
 
-    /** Looks for them; to be called again and again, by one thread. */
+    /**
+     * Opens, registers and takes what it can; to be called periodically.
+     *
+     * @throws StorageException {@code UNAVAILABLE} if the metadata group does not answer
+     */
     void look() {
-        long now = System.nanoTime();
-        waiting.addAll(devices.openLate(now));
-        for (LogStore store : List.copyOf(waiting)) {
-            List<LogStore> others = new ArrayList<>(waiting);
-            others.remove(store);
-            try {
-                offer.accept(devices.offeredBut(others));
-                take.accept(store);
-                waiting.remove(store);
-            } catch (StorageException e) {
-                if (e.code() == ErrorCode.UNAVAILABLE) {
-                    throw e; // nobody has refused it
-                }
-                LOG.error("going on without a device: {}", e.getMessage());
-                waiting.remove(store);
-                devices.refused(store, now);
+        unregistered.addAll(devices.openLate(System.nanoTime()));
+        while (!unregistered.isEmpty()) {
+            LogStore store = unregistered.getFirst();
+            // One at a time, so that a refusal concerns this one.
+            List<LogStore> others = unregistered.subList(1, unregistered.size());
+            if (attempt(store, () -> offer.accept(devices.offeredBut(others)))) {
+                registered.add(store);
             }
+            unregistered.removeFirst();
+        }
+        takeRegistered();
+    }
+
+    private void takeRegistered() {
+        while (!registered.isEmpty()) {
+            LogStore store = registered.getFirst();
+            if (!attempt(store, () -> take.accept(store))) {
+                withdrawalDue = true;
+            }
+            registered.removeFirst();
+        }
+        if (withdrawalDue) {
+            offer.accept(devices.offered());
+            withdrawalDue = false;
+        }
+    }
+
+    /** Closes the device if the step fails for any reason but an unavailable metadata group. */
+    private boolean attempt(LogStore store, Runnable step) {
+        try {
+            step.run();
+            return true;
+        } catch (StorageException e) {
+            if (e.code() == ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            LOG.error("going on without a device: {}", e.getMessage());
+            devices.refused(store, System.nanoTime());
+            dropped.accept(store);
+            return false;
         }
     }
 }

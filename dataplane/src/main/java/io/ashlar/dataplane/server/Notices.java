@@ -67,6 +67,11 @@ final class Notices {
             }
         }
 
+        /** Whether the last heartbeat brought a notice. */
+        boolean known() {
+            return last.isPresent();
+        }
+
         /** Whether the last answer may not hold. */
         boolean changed() {
             return differs(last.map(number::applyAsLong));

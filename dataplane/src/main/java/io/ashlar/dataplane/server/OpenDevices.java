@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.time.Backoff;
 import io.ashlar.dataplane.store.DeviceStore;
 import io.ashlar.dataplane.store.log.DeviceFormat;
 import io.ashlar.dataplane.store.log.LogOptions;
@@ -49,7 +50,9 @@ final class OpenDevices implements AutoCloseable {
     private final List<OfferedDevice> offered = new CopyOnWriteArrayList<>();
     private final Map<DeviceId, Path> directories = new ConcurrentHashMap<>();
     private final List<Missing> missing = new ArrayList<>();
-    private final Map<DeviceId, Missing> late = new HashMap<>();
+
+    /** How to open each open device again. */
+    private final Map<DeviceId, Missing> sources = new HashMap<>();
 
     /**
      * Opens every device; formats one whose directory is empty. One whose disk fails, or that is
@@ -89,7 +92,7 @@ final class OpenDevices implements AutoCloseable {
                             "going on without device {}, which does not open: it is used once it"
                                     + " does",
                             path(opening.device));
-                    missing.add(new Missing(opening.device, new Patience(), Optional.of(opening)));
+                    missing.add(new Missing(opening.device, retries(), Optional.of(opening)));
                 } else {
                     take(opening, devices.size() == 1);
                 }
@@ -111,7 +114,7 @@ final class OpenDevices implements AutoCloseable {
                 return Optional.of(new Opening(device));
             }
             LOG.error("{}", why.get());
-            missing.add(new Missing(device, new Patience(), Optional.empty()));
+            missing.add(new Missing(device, retries(), Optional.empty()));
         } catch (StorageException e) {
             goOnWithout(e, only);
         }
@@ -120,7 +123,7 @@ final class OpenDevices implements AutoCloseable {
 
     private void take(Opening opening, boolean only) {
         try {
-            opened(opening.device, opening.result());
+            opened(new Missing(opening.device, retries(), Optional.empty()), opening.result());
         } catch (StorageException e) {
             goOnWithout(e, only);
         }
@@ -178,7 +181,11 @@ final class OpenDevices implements AutoCloseable {
 
     /** One that is not there, and when to try it again once it is; perhaps it is being opened. */
     private record Missing(
-            ServerConfig.OneDevice device, Patience patience, Optional<Opening> opening) {}
+            ServerConfig.OneDevice device, Backoff retries, Optional<Opening> opening) {}
+
+    private static Backoff retries() {
+        return new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
+    }
 
     private static Path path(ServerConfig.OneDevice device) {
         return device.path().toAbsolutePath().normalize();
@@ -198,8 +205,9 @@ final class OpenDevices implements AutoCloseable {
         return LogStore.open(path, cluster, options);
     }
 
-    private LogStore opened(ServerConfig.OneDevice device, LogStore store) {
-        Path path = path(device);
+    private LogStore opened(Missing source, LogStore store) {
+        Path path = path(source.device);
+        sources.put(store.device(), source);
         stores.add(store);
         directories.put(store.device(), path);
         offered.add(new OfferedDevice(store.device(), path.toString(), store.capacityBytes()));
@@ -222,16 +230,16 @@ final class OpenDevices implements AutoCloseable {
                 if (opening.isPresent() ? opening.get().store.isDone() : isHere(one, now)) {
                     LogStore store =
                             opening.isPresent() ? opening.get().result() : open(one.device);
-                    found.add(opened(one.device, store));
+                    found.add(opened(one, store));
                     missing.remove(one);
-                    late.put(store.device(), one);
+
                     LOG.info("device {} is here now", path(one.device));
                 }
             } catch (StorageException e) {
-                one.patience.failed(now);
+                one.retries.failed(now);
                 missing.set(
                         missing.indexOf(one),
-                        new Missing(one.device, one.patience, Optional.empty()));
+                        new Missing(one.device, one.retries, Optional.empty()));
                 LOG.error("going on without a device: {}", e.getMessage());
             }
         }
@@ -244,19 +252,21 @@ final class OpenDevices implements AutoCloseable {
     }
 
     private boolean isHere(Missing one, long now) {
-        return one.patience.over(now) && missing(one.device).isEmpty();
+        return one.retries.ready(now) && missing(one.device).isEmpty();
     }
 
-    /** The cluster has a late device on another server: it is left as it is, and tried again. */
+    /**
+     * Closes a device that belongs to another server or cannot be used. It is tried again later.
+     */
     synchronized void refused(LogStore store, long now) {
         stores.remove(store);
         directories.remove(store.device());
         offered.removeIf(device -> device.id().equals(store.device()));
         store.close();
-        Optional.ofNullable(late.remove(store.device()))
+        Optional.ofNullable(sources.remove(store.device()))
                 .ifPresent(one -> {
-                    one.patience.failed(now);
-                    missing.add(new Missing(one.device, one.patience, Optional.empty()));
+                    one.retries.failed(now);
+                    missing.add(new Missing(one.device, one.retries, Optional.empty()));
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.server;
 
+import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.store.DeviceStore;
@@ -8,7 +9,9 @@ import io.ashlar.metadata.model.InSyncMirror;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -34,7 +37,9 @@ final class RollbackCheck {
     private final Function<DeviceStore, Path> directories;
     private final Notices.Topic servers;
     private long notBefore = System.nanoTime();
-    private int devicesChecked;
+
+    /** The devices that were checked since the servers last changed. */
+    private final Set<DeviceId> checked = new HashSet<>();
 
     RollbackCheck(
             RollbackReports reports,
@@ -49,43 +54,43 @@ final class RollbackCheck {
         this.servers = notices.topic(Notice::servers);
     }
 
-    /** Whether a check is due now, or after its interval. */
+    /** Whether a check is due now, or after its interval. None is before the first notice. */
     boolean due() {
-        return servers.changed() || hosted.all().size() != devicesChecked;
+        return servers.known() && (servers.changed() || !unchecked().isEmpty());
     }
 
     void run() {
-        if (System.nanoTime() - notBefore < 0) {
+        if (!due() || System.nanoTime() - notBefore < 0) {
             return;
         }
-        if (hosted.all().size() != devicesChecked) {
-            check();
-        } else {
-            servers.ifChanged(() -> {
-                check();
-                return true;
-            });
+        servers.ifChanged(() -> {
+            checked.clear();
+            return true;
+        });
+        long listed = 0;
+        for (DeviceStore device : unchecked()) {
+            listed += check(device);
+            checked.add(device.device());
         }
+        notBefore = System.nanoTime() + INTERVAL.plus(PER_MIRROR.multipliedBy(listed)).toNanos();
     }
 
-    private void check() {
-        List<DeviceStore> devices = List.copyOf(hosted.all());
-        long listed = 0;
-        for (DeviceStore device : devices) {
-            if (reports.unsupported(device.device())) {
-                break;
-            }
-            RollbackReports.Walk walk = reports.some(device.device(), this::rolledBack);
-            listed += walk.listed();
-            if (walk.reported() > 0) {
-                LOG.error(
-                        "device {} was rolled back: {} of its mirrors lack flushed data. They are not trusted, and are resynced from the other servers",
-                        directories.apply(device),
-                        walk.reported());
-            }
+    private List<DeviceStore> unchecked() {
+        return hosted.all().stream().filter(device -> !checked.contains(device.device())).toList();
+    }
+
+    /** Returns how many mirrors were compared. */
+    private int check(DeviceStore device) {
+        RollbackReports.Walk walk =
+                reports.some(device.device(), this::rolledBack)
+                        .orElse(new RollbackReports.Walk(0, 0));
+        if (walk.reported() > 0) {
+            LOG.error(
+                    "device {} was rolled back: {} of its mirrors lack flushed data. They are not trusted, and are resynced from the other servers",
+                    directories.apply(device),
+                    walk.reported());
         }
-        devicesChecked = devices.size();
-        notBefore = System.nanoTime() + INTERVAL.plus(PER_MIRROR.multipliedBy(listed)).toNanos();
+        return walk.listed();
     }
 
     /** The list was read first, and a member never falls behind a position that it has reached. */

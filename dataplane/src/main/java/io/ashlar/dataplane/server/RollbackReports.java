@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.InSyncMirror;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Walks the in-sync mirrors of a device, and reports those that were rolled back. Thread-safe. */
@@ -31,33 +32,33 @@ final class RollbackReports {
      */
     record Walk(int listed, int reported) {}
 
-    /** Whether the leader runs an earlier version, which cannot list in-sync mirrors. */
-    boolean unsupported(DeviceId device) {
-        return client.ask(new Query.ListInSyncMirrors(device, Long.MAX_VALUE))
-                        instanceof Answer.Rejected no
-                && no.code() == ErrorCode.WRONG_VERSION;
-    }
-
     /** Reports every in-sync mirror; again where a set changed between the list and the report. */
     void all(DeviceId device) {
         Walk last;
         do {
-            last = some(device, UnaryOperator.identity());
+            last =
+                    some(device, UnaryOperator.identity())
+                            .orElseThrow(() ->
+                                    failure(device, "the metadata leader runs an earlier version"));
         } while (last.reported() > 0);
     }
 
     /**
      * Reports the mirrors that {@code rolledBack} selects from each page.
      *
+     * @return empty if the leader runs an earlier version, which cannot list in-sync mirrors
      * @throws StorageException {@code UNAVAILABLE} if the metadata group does not answer, or
      *     refuses
      */
-    Walk some(DeviceId device, UnaryOperator<List<InSyncMirror>> rolledBack) {
+    Optional<Walk> some(DeviceId device, UnaryOperator<List<InSyncMirror>> rolledBack) {
         int listed = 0;
         int reported = 0;
         long after = 0;
         do {
             Answer answer = client.ask(new Query.ListInSyncMirrors(device, after));
+            if (answer instanceof Answer.Rejected no && no.code() == ErrorCode.WRONG_VERSION) {
+                return Optional.empty();
+            }
             if (!(answer instanceof Answer.InSyncMirrors page)) {
                 throw failure(device, answer);
             }
@@ -72,16 +73,19 @@ final class RollbackReports {
             }
             after = page.next();
         } while (after != 0);
-        return new Walk(listed, reported);
+        return Optional.of(new Walk(listed, reported));
     }
 
     /** A refusal may pass: peers have to say that they know the event, after each election. */
     private static StorageException failure(DeviceId device, Answer answer) {
+        return failure(
+                device, answer instanceof Answer.Rejected no ? no.message() : answer.toString());
+    }
+
+    private static StorageException failure(DeviceId device, String reason) {
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "device %s cannot be checked for a rollback, or its rollback cannot be recorded yet: %s"
-                        .formatted(
-                                device,
-                                answer instanceof Answer.Rejected no ? no.message() : answer));
+                        .formatted(device, reason));
     }
 }

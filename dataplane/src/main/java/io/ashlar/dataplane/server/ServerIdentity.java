@@ -7,9 +7,7 @@ import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.file.UnusableDirectory;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import java.io.IOException;
 import java.io.Reader;
@@ -73,20 +71,13 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     }
 
     private static void refuseKnown(MetadataClient client, ServerId server, Path directory) {
-        switch (client.ask(new Query.ListServers())) {
-            case Answer.Servers found -> {
-                for (ServerRow row : found.servers()) {
-                    if (row.id().equals(server)) {
-                        throw new StorageException(
-                                ErrorCode.ALREADY_EXISTS,
-                                "server name '%s' belongs to another server (at %s), and %s is not its directory: mount the disk of its directory, give this server another name, or, if this machine takes the place of the old one, run 'ashlar device adopt DEVICE --dir %s'"
-                                        .formatted(
-                                                server, row.peerAddress(), directory, directory));
-                    }
-                }
+        for (ServerRow row : ServerList.read(client).servers()) {
+            if (row.id().equals(server)) {
+                throw new StorageException(
+                        ErrorCode.ALREADY_EXISTS,
+                        "server name '%s' belongs to another server (at %s), and %s is not its directory: mount the disk of its directory, give this server another name, or, if this machine takes the place of the old one, run 'ashlar device adopt DEVICE --dir %s'"
+                                .formatted(server, row.peerAddress(), directory, directory));
             }
-            case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
-            case Answer other -> throw new IllegalStateException("to a list of servers: " + other);
         }
     }
 

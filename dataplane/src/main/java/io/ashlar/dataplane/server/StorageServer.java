@@ -26,7 +26,6 @@ import io.ashlar.dataplane.net.wire.Identity;
 import io.ashlar.dataplane.shard.Devices;
 import io.ashlar.dataplane.shard.Placements;
 import io.ashlar.dataplane.shard.Shard;
-import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.dataplane.store.log.LogStore;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
@@ -53,7 +52,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,20 +122,16 @@ public final class StorageServer implements AutoCloseable {
                         copies,
                         config.security().keys());
         RollbackReports rollbacks = new RollbackReports(client, self);
-        DeviceGenerations generations = new DeviceGenerations(client, rollbacks);
-        List<Command.OfferedDevice> offered = generations.advance(devices.offered());
-        List<LogStore> rolledBack =
-                devices.stores().stream().filter(generations::rolledBack).toList();
-        List<LogStore> current =
-                devices.stores().stream().filter(store -> !rolledBack.contains(store)).toList();
-        Devices hosted = new Devices(current);
+        DeviceAdmission admission =
+                new DeviceAdmission(devices, new DeviceGenerations(client, rollbacks));
+        Devices hosted = admission.hosted();
         List<Shard> shards = new ArrayList<>();
         for (int i = 0; i < config.shards(); i++) {
             EventLoop loop = loops.next();
             shards.add(new Shard(i, loop, local, hosted, addresses, control, notes::noted));
         }
         Placements placements = new Placements(shards);
-        current.forEach(store -> recover(store, store.recovered(), placements));
+        admission.recoverCurrent(placements);
         shards.forEach(shard -> onLoop(shard, () -> shard.start(placements)));
         parts.push(() -> shards.forEach(shard -> onLoop(shard, shard::close)));
 
@@ -177,19 +171,9 @@ public final class StorageServer implements AutoCloseable {
                                 config.zone(),
                                 peerAddress,
                                 nbdAddress,
-                                offered),
+                                admission.offered()),
                         copies,
                         dial);
-        Consumer<LogStore> host =
-                store -> {
-                    recover(
-                            store,
-                            generations.rolledBack(store)
-                                    ? generations.quarantine(store, devices.directory(store))
-                                    : store.recovered(),
-                            placements);
-                    hosted.add(store); // not before: a shard would take its mirrors for new
-                };
 
         Notices notices = new Notices();
         Upkeep upkeep =
@@ -278,18 +262,22 @@ public final class StorageServer implements AutoCloseable {
                     }
                 });
         ScrubReports reports = new ScrubReports(client, placements);
-        Consumer<LogStore> watch =
-                store -> {
-                    Path directory = devices.directory(store);
-                    shown.add(scrub(config.scrub(), store, directory, reports, metrics, chores));
-                };
-        current.forEach(watch);
         LateDevices late =
-                new LateDevices(
-                        devices,
-                        all -> registration.offer(generations.advance(all)),
-                        host.andThen(watch).andThen(_ -> checkRollbacks.run()));
-        late.admit(rolledBack);
+                admission.admitOthers(
+                        registration,
+                        placements,
+                        store -> {
+                            Path directory = devices.directory(store);
+                            shown.add(
+                                    scrub(
+                                            config.scrub(),
+                                            store,
+                                            directory,
+                                            reports,
+                                            metrics,
+                                            chores));
+                            checkRollbacks.run();
+                        });
         chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
     }
 
@@ -409,13 +397,6 @@ public final class StorageServer implements AutoCloseable {
                     DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
         }
         return new DeviceWatch(store, directory, counted);
-    }
-
-    private static void recover(LogStore store, List<StoredMirror> mirrors, Placements placements) {
-        for (StoredMirror mirror : mirrors) {
-            Shard shard = placements.place(mirror.id(), mirror.label().volume());
-            onLoop(shard, () -> shard.mirrors().recovered(store, mirror));
-        }
     }
 
     private static void handOver(Placements placements, Answer.Handover handover) {

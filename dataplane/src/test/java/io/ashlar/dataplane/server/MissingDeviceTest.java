@@ -101,7 +101,7 @@ class MissingDeviceTest {
             Files.move(unmounted, device.getParent());
             assertEquals(List.of(), opened.openLate(0));
             Files.move(directory.resolve("log"), device.resolve("log"));
-            assertEquals(List.of(), opened.openLate(999_999_999));
+            assertEquals(List.of(), opened.openLate(499_999_999));
             assertEquals(first, opened.openLate(1_000_000_000).getFirst().device());
         }
     }
@@ -157,7 +157,8 @@ class MissingDeviceTest {
                                     throw new StorageException(ErrorCode.INVALID, "not yours");
                                 }
                             },
-                            taken::add);
+                            taken::add,
+                            _ -> {});
             late.look();
             assertEquals(List.of(), taken);
             assertEquals(List.of(), opened.offered());

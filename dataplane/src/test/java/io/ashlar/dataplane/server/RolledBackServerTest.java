@@ -7,14 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
@@ -28,11 +31,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -272,6 +278,108 @@ final class RolledBackServerTest {
         await(() ->
                 events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
         assertEquals(3, reports.get());
+    }
+
+    /** A device that is registered as failed, even briefly, has its mirrors placed elsewhere. */
+    @Test
+    void twoRolledBackDevicesOfOneServerBothStayOnline() throws IOException {
+        cluster.close();
+        cluster = new TestCluster(directory.resolve("two"), RolledBackServerTest::withSecondDevice);
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-2", 1);
+        Path home = cluster.home("server-1");
+        Path image = directory.resolve("image");
+        cluster.stop("server-1");
+        copy(home, image);
+        cluster.start("server-1");
+        await(() -> cluster.inSync(VOLUME) == 3);
+        write("server-2", 2);
+        await(() -> cluster.holder(VOLUME).isEmpty());
+        cluster.stop("server-1");
+        FileTree.delete(home);
+        Files.move(image, home);
+        List<Integer> registered = new CopyOnWriteArrayList<>();
+
+        cluster.start(
+                "server-1",
+                client ->
+                        new Observed(
+                                client,
+                                request -> {
+                                    if (request instanceof Command.RegisterServer register) {
+                                        registered.add(register.devices().size());
+                                    }
+                                }));
+
+        await(() ->
+                events().contains(NewsKind.DEVICE_ROLLED_BACK) && extent().current().size() == 3);
+        assertEquals(Set.of(2), Set.copyOf(registered));
+        for (String device : List.of("d", "second")) {
+            assertTrue(
+                    Files.readString(home.resolve(device).resolve("generation"))
+                            .contains("current"));
+        }
+        cluster.stop("server-2");
+        cluster.stop("server-3");
+        assertArrayEquals(block(2), read("server-1"));
+    }
+
+    private static ServerConfig withSecondDevice(ServerConfig c) {
+        ServerConfig.OneDevice second =
+                new ServerConfig.OneDevice(c.directory().resolve("second"), new ByteSize(64 << 20));
+        return new ServerConfig(
+                c.server(),
+                c.zone(),
+                c.directory(),
+                List.of(c.devices().getFirst(), second),
+                c.metadata(),
+                c.peer(),
+                c.nbd(),
+                c.nbdAlso(),
+                c.nbdSocket(),
+                c.shards(),
+                c.timing(),
+                c.resyncBytesPerSecond(),
+                c.scrub(),
+                c.security(),
+                c.mapBytes());
+    }
+
+    @Test
+    void aRolledBackDeviceThatCannotBeWrittenCountsAsFailedAndIsTriedAgain() throws IOException {
+        cluster.createVolume(VOLUME, 8 << 20);
+        write("server-2", 1);
+        Path image = imageWhileStopped("server-1");
+        cluster.stop("server-1");
+        restore(image, "server-1");
+        Path obstacle = cluster.device("server-1").resolve("generation.next");
+        Files.createDirectories(obstacle.resolve("entry"));
+
+        cluster.start("server-1");
+
+        assertTrue(events().contains(NewsKind.DEVICE_FAILED));
+        FileTree.delete(obstacle);
+        await(() -> extent().current().size() == 3);
+        assertEquals(DeviceState.ONLINE, cluster.deviceRow("server-1").state());
+    }
+
+    private record Observed(MetadataClient client, Consumer<Command> commands)
+            implements MetadataClient {
+        @Override
+        public Answer submit(Command command) {
+            commands.accept(command);
+            return client.submit(command);
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            return client.ask(query);
+        }
+
+        @Override
+        public void close() {
+            client.close();
+        }
     }
 
     private record RefusingFirstReports(MetadataClient client, AtomicInteger reports)

@@ -20,13 +20,13 @@ import java.util.Map;
 
 /** Plans and answers what detects rolled-back mirrors (PROTOCOL.md, "Rolled-back servers"). */
 final class RollbackPlans {
-    /** Mirrors of a page, and flushes or mirrors of a command. */
+    /** Mirrors of a page, and of a report of a rollback. */
     static final int MAX_ITEMS = 1000;
 
     private RollbackPlans() {}
 
     static Plan recordFlushes(TablesView tables, Command.RecordFlushes c) {
-        checkSize(c.flushes());
+        checkSize(c.flushes(), ExtentFlush.MAX_PER_REPORT);
         List<ExtentFlush> advancing =
                 c.flushes().stream()
                         .filter(flush -> RollbackChanges.advanced(tables, flush).isPresent())
@@ -38,7 +38,7 @@ final class RollbackPlans {
 
     /** Only the registered process may report: a refused copy of a server knows nothing current. */
     static Plan reportRollback(TablesView tables, Command.ReportRollback c) {
-        checkSize(c.mirrors());
+        checkSize(c.mirrors(), MAX_ITEMS);
         ServerRow server = ServerPlans.process(tables, c.process().server(), c.process().nonce());
         DeviceRow device = ServerPlans.device(tables, server.id(), c.device());
         List<InSyncMirror> members =
@@ -51,11 +51,11 @@ final class RollbackPlans {
                 : new Plan.Proposed(new Event.MirrorsRolledBack(device.id(), members));
     }
 
-    private static void checkSize(List<?> items) {
-        if (items.size() > MAX_ITEMS) {
+    private static void checkSize(List<?> items, int max) {
+        if (items.size() > max) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "a report has at most %d entries, not %d".formatted(MAX_ITEMS, items.size()));
+                    "a report has at most %d entries, not %d".formatted(max, items.size()));
         }
     }
 

@@ -7,4 +7,8 @@ import io.ashlar.common.id.ExtentId;
  *
  * @param leaseEpoch under which it completed; a later override voids the report
  */
-public record ExtentFlush(ExtentId extent, long leaseEpoch, FlushedPosition position) {}
+public record ExtentFlush(ExtentId extent, long leaseEpoch, FlushedPosition position) {
+
+    /** The metadata group refuses a report with more. */
+    public static final int MAX_PER_REPORT = 1000;
+}

@@ -1,0 +1,25 @@
+package io.ashlar.dataplane.server;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+
+/** Reads the registered servers and devices, for callers that cannot continue without them. */
+final class ServerList {
+
+    private ServerList() {}
+
+    /**
+     * Asks the metadata group.
+     *
+     * @throws StorageException if it does not answer, or refuses
+     */
+    static Answer.Servers read(MetadataClient client) {
+        return switch (client.ask(new Query.ListServers())) {
+            case Answer.Servers found -> found;
+            case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
+            case Answer other -> throw new IllegalStateException("to a list of servers: " + other);
+        };
+    }
+}
