@@ -28,10 +28,10 @@ final class Membership {
     private final Writes writes;
     private final Flushes flushes;
     private final SlowMirrors slow = new SlowMirrors();
-    private final Backoff full = new Backoff(FIRST_REST, LONGEST_REST);
+    private final MirrorBackoff full = new MirrorBackoff(FIRST_REST, LONGEST_REST);
 
     /** Clients wait at each break of a link that comes and goes. */
-    private final Backoff gone = new Backoff(FIRST_REST, LONGEST_REST);
+    private final MirrorBackoff gone = new MirrorBackoff(FIRST_REST, LONGEST_REST);
 
     private final Set<MirrorId> lost = new HashSet<>();
     private Command.@Nullable MemberChange proposed;

@@ -15,8 +15,8 @@ final class SlowMirrors {
 
     static final long LONGEST_REST = Duration.ofMinutes(5).toNanos();
 
-    private final Backoff backoff =
-            new Backoff(Duration.ofNanos(FIRST_REST), Duration.ofNanos(LONGEST_REST));
+    private final MirrorBackoff backoff =
+            new MirrorBackoff(Duration.ofNanos(FIRST_REST), Duration.ofNanos(LONGEST_REST));
 
     /** It is being taken out of the set because it is slow. */
     void struck(MirrorId mirror, long now) {

@@ -48,7 +48,7 @@ public record ServerConfig(
         long mapBytes,
         Advertised advertised) {
 
-    /** 256 MiB/s: a quarter of what one resync can do on a fast disk. */
+    /** 512 MiB/s. */
     public static final long DEFAULT_RESYNC = 512L << 20;
 
     /**

@@ -232,11 +232,11 @@ public final class StorageServer implements AutoCloseable {
                 control.flushes()::pause,
                 "flushes",
                 control.flushes()::send);
-        RollbackCheck rollbackCheck =
-                new RollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
+        MirrorRollbackCheck rollbackCheck =
+                new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
         Runnable checkRollbacks =
                 chores.whileNeeded(
-                        RollbackCheck.INTERVAL,
+                        MirrorRollbackCheck.INTERVAL,
                         rollbackCheck::due,
                         "rollbacks",
                         rollbackCheck::run);

@@ -7,7 +7,7 @@ import io.ashlar.common.id.MirrorId;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class BackoffTest {
+class MirrorBackoffTest {
 
     private static final MirrorId MIRROR = new MirrorId(1);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -15,7 +15,7 @@ class BackoffTest {
     /** A link that breaks every second: clients wait at each break. */
     @Test
     void whatGoesWrongEachSecondIsSoonLeftAloneForLong() {
-        Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
+        MirrorBackoff backoff = new MirrorBackoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
         long now = 0;
         int breaks = 0;
         while (now < 60 * SECOND) {

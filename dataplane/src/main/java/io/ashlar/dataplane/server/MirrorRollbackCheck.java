@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
  * after the start, and whenever a server's session has begun or ended, as this server's does when
  * its machine is restored with its memory.
  */
-final class RollbackCheck {
+final class MirrorRollbackCheck {
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /** More time between checks for each mirror, which bounds the load on the metadata leader. */
     private static final Duration PER_MIRROR = Duration.ofMillis(2);
 
-    private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorRollbackCheck.class);
 
     private final RollbackReports reports;
     private final Placements placements;
@@ -41,7 +41,7 @@ final class RollbackCheck {
     /** The devices that were checked since the servers last changed. */
     private final Set<DeviceId> checked = new HashSet<>();
 
-    RollbackCheck(
+    MirrorRollbackCheck(
             RollbackReports reports,
             Placements placements,
             Devices hosted,

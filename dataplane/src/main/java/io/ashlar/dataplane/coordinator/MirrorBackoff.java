@@ -9,7 +9,7 @@ import java.util.Map;
  * Mirrors that are left alone for a while after something went wrong with them, each time twice as
  * long if it does so again soon.
  */
-final class Backoff {
+final class MirrorBackoff {
 
     /** One that nothing happened to for so many rests is forgiven. */
     private static final int FORGIVEN_AFTER = 10;
@@ -20,7 +20,7 @@ final class Backoff {
     private final long longest;
     private final Map<MirrorId, Rest> backoff = new HashMap<>();
 
-    Backoff(Duration first, Duration longest) {
+    MirrorBackoff(Duration first, Duration longest) {
         this.first = first.toNanos();
         this.longest = longest.toNanos();
     }
