@@ -1,5 +1,6 @@
 """The cluster that is hurt: processes of ops/local-cluster, and how to hurt them."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -8,7 +9,9 @@ import signal
 import socket
 import subprocess
 import sys
+import threading
 import time
+from collections.abc import Iterator
 
 OPS = pathlib.Path(__file__).resolve().parents[1]
 PYTHON = "/usr/bin/python3"  # the one that Debian's python3-libnbd is for
@@ -19,13 +22,39 @@ class Failed(Exception):
     """What the harness needs does not work; the message says what."""
 
 
-def run(*command, limit=120):
+def run(*command, limit=120, own_session=False):
     words = [str(word) for word in command]
-    done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=limit)
+    done = subprocess.run(words, capture_output=True, text=True, check=False, timeout=limit,
+                          start_new_session=own_session)
     if done.returncode:
         raise Failed(f"'{' '.join(words)}' ended with {done.returncode}: "
                      f"{(done.stderr or done.stdout).strip()}")
     return done.stdout
+
+
+def exit_at_sigterm(program: str) -> None:
+    """Only at the first one: a second must not interrupt the clean-up."""
+    def leave(*_: object) -> None:
+        signal.signal(signal.SIGTERM, lambda *_: None)
+        sys.exit(f"{program}: ended from outside")
+    signal.signal(signal.SIGTERM, leave)
+
+
+@contextlib.contextmanager
+def signals_deferred() -> Iterator[None]:
+    """Daemons outlive an interrupted ops/local-cluster, so it must finish. It also needs a session
+    of its own, because signals go to whole process groups."""
+    received: list[int] = []
+    interruptible = threading.current_thread() is threading.main_thread()
+    handlers = {number: signal.signal(number, lambda caught, _: received.append(caught))
+                for number in (signal.SIGTERM, signal.SIGINT) if interruptible}
+    try:
+        yield
+    finally:
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+        if received:
+            signal.raise_signal(received[0])
 
 
 def until(what, look, limit, pause=0.05):
@@ -54,9 +83,17 @@ class Cluster:
     def __init__(self, directory, *options, encrypted=False):
         self.directory = directory
         self.key = [master_key(directory.parent)] if encrypted else []
-        run(OPS / "local-cluster", "start", "--dir", directory, *options,
-            *(f"--server-option={option}" for option in self.key))
-        self.look()
+        try:
+            self.control("start", *options, *(f"--server-option={option}" for option in self.key))
+            self.look()
+        except BaseException:
+            with contextlib.suppress(Failed):  # there may be no cluster
+                self.control("stop")
+            raise
+
+    def control(self, command: str, *options: object) -> None:
+        with signals_deferred():
+            run(OPS / "local-cluster", command, "--dir", self.directory, *options, own_session=True)
 
     def look(self):
         self.env = json.loads(run(OPS / "local-cluster", "env", "--dir", self.directory))
@@ -67,9 +104,11 @@ class Cluster:
         return socket.if_nametoindex(network["bridge"]) if network else None
 
     def close(self):
-        for number in self.env["pids"]:
-            self.mend_links(number)
-        run(OPS / "local-cluster", "stop", "--dir", self.directory)
+        try:
+            for number in self.env["pids"]:
+                self.mend_links(number)
+        finally:
+            self.control("stop")
 
     @property
     def servers(self):
@@ -136,15 +175,16 @@ class Cluster:
 
     def restart(self, *names):
         """At once, so that those that need each other find each other."""
-        starts = [subprocess.Popen([OPS / "local-cluster", "restart", name, "--dir", self.directory])
-                  for name in names]
-        ended = [start.wait() for start in starts]
+        with signals_deferred():
+            starts = [subprocess.Popen([OPS / "local-cluster", "restart", name, "--dir", self.directory],
+                                       start_new_session=True) for name in names]
+            ended = [start.wait() for start in starts]
         if any(ended):
             raise Failed(f"{names} did not restart: {ended}")
         self.look()
 
     def start_all(self):
-        run(OPS / "local-cluster", "start", "--dir", self.directory)
+        self.control("start")
         self.look()
 
     # ---- links

@@ -23,7 +23,7 @@ class HistoryCheckerTest {
         run("test_resent.py");
     }
 
-    private static void run(String tests) {
+    static void run(String tests) {
         Program.require("python3", "python3");
         Path path = Path.of("src", "test", "python", tests);
         String printed = Program.run(LIMIT, "/usr/bin/python3", path.toString());
