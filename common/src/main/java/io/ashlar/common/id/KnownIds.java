@@ -1,6 +1,9 @@
 package io.ashlar.common.id;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 
 /**
  * The ids that tables know to have been given out. What a device holds under another one is newer
@@ -30,6 +33,17 @@ public record KnownIds(long below, List<Range> but) {
     /** All below an id. */
     public static KnownIds below(long next) {
         return new KnownIds(next, List.of());
+    }
+
+    /** Exactly these. */
+    public static KnownIds only(Collection<Long> ids) {
+        List<Range> gaps = new ArrayList<>();
+        long next = 0;
+        for (long id : new TreeSet<>(ids)) {
+            gaps.add(new Range(next, id));
+            next = id + 1;
+        }
+        return new KnownIds(next, gaps);
     }
 
     /** Whether it is one of them. */

@@ -21,6 +21,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
 import io.ashlar.metadata.model.FlushedPosition;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,14 @@ public final class Mirror {
         if (label != null && journal.cut()) {
             Set<SnapshotId> keep = listed.getOrDefault(label.volume(), Set.of());
             port.submit(new StoreRequest.KeepSnapshots(keep, known), _ -> {});
+        }
+    }
+
+    /** Has the device give up those of its volume's snapshots that have ended, and no others. */
+    public void dropSnapshots(Map<VolumeId, Set<SnapshotId>> ended) {
+        if (label != null && ended.containsKey(label.volume())) {
+            List<Long> ids = ended.get(label.volume()).stream().map(SnapshotId::value).toList();
+            keepSnapshots(Map.of(), KnownIds.only(ids));
         }
     }
 

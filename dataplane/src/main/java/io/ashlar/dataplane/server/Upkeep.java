@@ -157,7 +157,8 @@ final class Upkeep {
                     });
         } else {
             ended.ifChanged(() ->
-                    follow(new Query.ListMirrors(self, snapshotsEnded, mirrorsGone)).isPresent());
+                    follow(new Query.ListMirrors(self, snapshotsEnded, mirrorsGone, true))
+                            .isPresent());
         }
     }
 
@@ -169,6 +170,11 @@ final class Upkeep {
         mirrorsGone = placed.mirrorsGone();
         if (placed.knownMirrors().any()) {
             keepOnly(placed);
+        }
+        if (!placed.ended().isEmpty()) {
+            for (Shard shard : shards) {
+                shard.execute(() -> shard.mirrors().dropSnapshots(placed.ended()));
+            }
         }
         return Optional.of(placed);
     }

@@ -3,6 +3,8 @@ package io.ashlar.dataplane.shard;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.lease.Local;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.FromPeer;
@@ -170,6 +172,11 @@ public final class MirrorHost {
                 hosted.mirror().keepSnapshots(tables.snapshots(), tables.knownSnapshots());
             }
         }
+    }
+
+    /** Has devices give up snapshots that have ended. */
+    public void dropSnapshots(Map<VolumeId, Set<SnapshotId>> ended) {
+        mirrors.values().forEach(hosted -> hosted.mirror().dropSnapshots(ended));
     }
 
     /** A device gets at once what this turn of the loop brings for it. */

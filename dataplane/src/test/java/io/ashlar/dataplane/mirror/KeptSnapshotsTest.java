@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What the tables list is told to the devices that need to know, and to no other. */
@@ -71,6 +72,27 @@ final class KeptSnapshotsTest implements MirrorPort {
     @Test
     void aMirrorWithoutSnapshotsIsNotBothered() {
         mirror().keepSnapshots(Map.of(VOLUME, Set.of(MONDAY)), KnownIds.below(8));
+        assertEquals(List.of(), asked);
+    }
+
+    @Test
+    void aMirrorGivesUpExactlyThoseOfItsVolumeThatEnded() {
+        Set<SnapshotId> ended =
+                Set.of(new SnapshotId(9), new SnapshotId(3), new SnapshotId(4), TUESDAY);
+        mirror(MONDAY, TUESDAY)
+                .dropSnapshots(Map.of(VOLUME, ended, new VolumeId(7), Set.of(MONDAY)));
+
+        StoreRequest.KeepSnapshots keep = (StoreRequest.KeepSnapshots) asked.getFirst();
+        assertEquals(Set.of(), keep.keep());
+        assertEquals(
+                List.of(3L, 4L, 6L, 9L),
+                LongStream.range(0, 20).filter(keep.known()::has).boxed().toList());
+    }
+
+    @Test
+    void aDeletionInAnotherVolumeDoesNotReachTheDevice() {
+        mirror(MONDAY).dropSnapshots(Map.of(new VolumeId(7), Set.of(TUESDAY)));
+
         assertEquals(List.of(), asked);
     }
 

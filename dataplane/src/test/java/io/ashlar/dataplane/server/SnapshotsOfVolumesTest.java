@@ -4,15 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.KnownIds;
+import io.ashlar.common.metrics.Metrics;
 import io.ashlar.dataplane.Await;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +85,75 @@ final class SnapshotsOfVolumesTest {
             try (NbdClient snapshot = cluster.connect("server-3", "idle@monday")) {
                 assertArrayEquals(new byte[SIZE], snapshot.read(0, SIZE));
             }
+        }
+    }
+
+    /** Its full lists say nothing of snapshots, so only incremental answers end one. */
+    private record WithoutSnapshotLists(MetadataClient group, CountDownLatch listed)
+            implements MetadataClient {
+        @Override
+        public Answer submit(Command command) {
+            return group.submit(command);
+        }
+
+        @Override
+        public Answer ask(Query query) {
+            Answer answer = group.ask(query);
+            if (answer instanceof Answer.MirrorsOn) {
+                listed.countDown();
+            }
+            return answer instanceof Answer.MirrorsOn on
+                    ? new Answer.MirrorsOn(
+                            on.mirrors(),
+                            on.knownMirrors(),
+                            Map.of(),
+                            KnownIds.NONE,
+                            on.snapshotsEnded(),
+                            on.mirrorsGone(),
+                            on.ended())
+                    : answer;
+        }
+
+        @Override
+        public void close() {
+            group.close();
+        }
+    }
+
+    private static long liveBytes() {
+        try {
+            MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+            ObjectName device =
+                    beans.queryNames(new ObjectName("ashlar:type=device,*"), null)
+                            .iterator()
+                            .next();
+            return (Long) beans.getAttribute(device, "liveBytes");
+        } catch (JMException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void aDeviceGivesUpADeletedSnapshotWithoutAListOfTheOthers() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory);
+                Metrics metrics = cluster.metrics("server-3")) {
+            cluster.stop("server-3");
+            CountDownLatch listed = new CountDownLatch(1);
+            cluster.start("server-3", group -> new WithoutSnapshotLists(group, listed));
+            metrics.export();
+            cluster.createVolume("db", SIZE);
+            try (NbdClient client = cluster.connect("server-1", "db")) {
+                client.write(0, bytes());
+                plan(cluster, "db");
+                awaitTaken(cluster, "db");
+                client.write(0, bytes());
+            }
+            Await.until("both versions are stored", 120, () -> liveBytes() == 2 * SIZE);
+
+            listed.await();
+            cluster.client().submit(new Command.DeleteSnapshot("db", "monday"));
+
+            Await.until("the old version is given up", 120, () -> liveBytes() == SIZE);
         }
     }
 }

@@ -285,6 +285,8 @@ public sealed interface Answer {
      * @param knownSnapshots the same for snapshots
      * @param snapshotsEnded for the next {@code ListMirrors}
      * @param mirrorsGone the same
+     * @param ended in an incremental answer, which lists no {@code snapshots}: those that have
+     *     ended since the earlier answer, on any server
      */
     record MirrorsOn(
             List<MirrorId> mirrors,
@@ -292,8 +294,27 @@ public sealed interface Answer {
             Map<VolumeId, Set<SnapshotId>> snapshots,
             KnownIds knownSnapshots,
             long snapshotsEnded,
-            long mirrorsGone)
+            long mirrorsGone,
+            Map<VolumeId, Set<SnapshotId>> ended)
             implements Answer {
+
+        /** An answer that is not incremental. */
+        public MirrorsOn(
+                List<MirrorId> mirrors,
+                KnownIds knownMirrors,
+                Map<VolumeId, Set<SnapshotId>> snapshots,
+                KnownIds knownSnapshots,
+                long snapshotsEnded,
+                long mirrorsGone) {
+            this(
+                    mirrors,
+                    knownMirrors,
+                    snapshots,
+                    knownSnapshots,
+                    snapshotsEnded,
+                    mirrorsGone,
+                    Map.of());
+        }
 
         /** Without a word on snapshots. */
         public MirrorsOn(List<MirrorId> mirrors, KnownIds knownMirrors) {
@@ -306,9 +327,10 @@ public sealed interface Answer {
                     List.of(), KnownIds.NONE, Map.of(), KnownIds.NONE, snapshotsEnded, mirrorsGone);
         }
 
-        /** Copies the map. */
+        /** Copies the maps. */
         public MirrorsOn {
             snapshots = Map.copyOf(snapshots);
+            ended = Map.copyOf(ended);
         }
     }
 

@@ -6,7 +6,7 @@ package io.ashlar.metadata.api;
  *
  * @param work whether {@link Query.ListNeglected} or {@link Query.ListReplanned} has volumes for it
  * @param servers another number whenever the rows of servers have changed
- * @param ended another number whenever mirrors or snapshots have ended
+ * @param ended another number whenever mirrors have ended, or snapshots that the server may hold
  */
 public record Notice(boolean work, long servers, long ended) {
 

@@ -102,8 +102,16 @@ public sealed interface Query {
      *
      * @param snapshotsEnded of an earlier answer: no snapshots are listed if none has ended since
      * @param mirrorsGone the same of mirrors, which are listed with snapshots, too
+     * @param incremental whether the answer may name the snapshots that have ended since, instead
+     *     of those that remain
      */
-    record ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone) implements Query {
+    record ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone, boolean incremental)
+            implements Query {
+
+        /** With the snapshots that remain, if any has ended. */
+        public ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone) {
+            this(server, snapshotsEnded, mirrorsGone, false);
+        }
 
         /** With the mirrors, whatever has become of them. */
         public ListMirrors(ServerId server, long snapshotsEnded) {

@@ -1,11 +1,17 @@
 package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Notice;
 import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,8 +23,24 @@ import java.util.Set;
  * @param called those that have volumes to look after
  * @param serversSince the index of the log at which these rows of servers were first seen
  * @param ended how many mirrors and snapshots have
+ * @param snapshotsEnded how many of those are snapshots
+ * @param elsewhere for each server, how many of those are known not to have been stored there
  */
-public record Agenda(Set<ServerId> called, List<ServerRow> servers, long serversSince, long ended) {
+public record Agenda(
+        Set<ServerId> called,
+        List<ServerRow> servers,
+        long serversSince,
+        long ended,
+        long snapshotsEnded,
+        Map<ServerId, Long> elsewhere) {
+
+    /** A volume with more extents is taken to be on every server: finding out would cost more. */
+    private static final int MOST_EXTENTS = 64;
+
+    /** One by which whatever has ended concerns every server. */
+    public Agenda(Set<ServerId> called, List<ServerRow> servers, long serversSince, long ended) {
+        this(called, servers, serversSince, ended, -1, Map.of());
+    }
 
     /** All that an agenda follows from: while this stays the same, so does the agenda. */
     public record Basis(
@@ -45,11 +67,51 @@ public record Agenda(Set<ServerId> called, List<ServerRow> servers, long servers
                 Neglect.called(tables, observed),
                 servers,
                 since,
-                tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded());
+                tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),
+                tables.cluster().snapshotsEnded(),
+                before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()));
+    }
+
+    /**
+     * Adds the snapshots that have ended since this agenda to the servers that held none of them.
+     */
+    private Map<ServerId, Long> countElsewhere(TablesView tables, List<ServerRow> now) {
+        List<SnapshotKey> keys = EndedSnapshots.since(tables, snapshotsEnded).orElse(List.of());
+        if (keys.isEmpty()) {
+            return elsewhere;
+        }
+        Set<ServerId> unconcerned = new HashSet<>();
+        now.forEach(server -> unconcerned.add(server.id()));
+        keys.stream()
+                .map(SnapshotKey::volume)
+                .distinct()
+                .forEach(volume -> removeServersOf(tables, volume, unconcerned));
+        Map<ServerId, Long> counts = new HashMap<>(elsewhere);
+        unconcerned.forEach(server -> counts.merge(server, (long) keys.size(), Long::sum));
+        return counts;
+    }
+
+    /** A volume that is gone has none: all servers are told that its mirrors have ended. */
+    private static void removeServersOf(TablesView tables, VolumeId volume, Set<ServerId> servers) {
+        if (servers.isEmpty()) {
+            return;
+        }
+        List<ExtentId> extents =
+                tables.volumes().get(volume).map(VolumeRow::extents).orElse(List.of());
+        if (extents.size() > MOST_EXTENTS) {
+            servers.clear();
+            return;
+        }
+        for (ExtentId extent : extents) {
+            for (MirrorId mirror : tables.extents().get(extent).orElseThrow().mirrors()) {
+                servers.remove(tables.locations().get(mirror).orElseThrow().server());
+            }
+        }
     }
 
     /** What one server is told. */
     public Notice notice(ServerId server) {
-        return new Notice(called.contains(server), serversSince, ended);
+        return new Notice(
+                called.contains(server), serversSince, ended - elsewhere.getOrDefault(server, 0L));
     }
 }

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -152,6 +153,11 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
     @Override
     public Table<SnapshotId, VolumeId> planned() {
         return rows.planned();
+    }
+
+    @Override
+    public Table<Long, EndedSnapshot> ended() {
+        return rows.ended();
     }
 
     @Override

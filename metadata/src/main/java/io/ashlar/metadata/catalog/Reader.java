@@ -2,16 +2,10 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.id.ClusterId;
-import io.ashlar.common.id.KnownIds;
-import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.id.SnapshotId;
-import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.ClusterSettings;
-import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsRange;
 import io.ashlar.metadata.model.NewsRow;
@@ -22,13 +16,9 @@ import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.Usage;
 import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Answers queries from the tables. */
@@ -59,7 +49,7 @@ public final class Reader {
             case Query.ListJobs q -> JobLists.answer(tables, group.observed(), q);
             case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.observed(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
-            case Query.ListMirrors q -> mirrorsOn(tables, q);
+            case Query.ListMirrors q -> MirrorLists.answer(tables, q);
             case Query.ListInSyncMirrors q -> RollbackPlans.list(tables, q);
             case Query.ListNeglected(ServerId server) ->
                     new Answer.Volumes(Neglect.of(tables, group.observed(), server));
@@ -139,55 +129,6 @@ public final class Reader {
 
     private static Answer notFound(String message) {
         return new Answer.Rejected(ErrorCode.NOT_FOUND, message);
-    }
-
-    private static Answer mirrorsOn(TablesView tables, Query.ListMirrors q) {
-        ServerId server = q.server();
-        if (tables.servers().get(server).isEmpty()) {
-            // Not "none": it may be of another cluster, and would drop what it has.
-            return notFound("no server '" + server + "'");
-        }
-        ClusterRow cluster = tables.cluster();
-        long gone = tables.tally().mirrorsGone();
-        boolean news = cluster.snapshotsEnded() != q.snapshotsEnded();
-        if (!news && gone == q.mirrorsGone()) {
-            return Answer.MirrorsOn.unchanged(cluster.snapshotsEnded(), gone);
-        }
-        List<MirrorId> mirrors = new ArrayList<>();
-        Set<VolumeId> volumes = new HashSet<>();
-        for (DeviceRow device : tables.devices().rows()) {
-            if (device.server().equals(server)) {
-                tables.placed()
-                        .scan(
-                                DeviceMirror.first(device.id()),
-                                DeviceMirror.last(device.id()),
-                                (key, at) -> {
-                                    mirrors.add(key.mirror());
-                                    volumes.add(at.volume());
-                                });
-            }
-        }
-        return new Answer.MirrorsOn(
-                mirrors,
-                cluster.knownMirrors(),
-                news ? snapshots(tables, volumes) : Map.of(),
-                news ? cluster.knownSnapshots() : KnownIds.NONE,
-                cluster.snapshotsEnded(),
-                gone);
-    }
-
-    private static Map<VolumeId, Set<SnapshotId>> snapshots(
-            TablesView tables, Set<VolumeId> volumes) {
-        Map<VolumeId, Set<SnapshotId>> snapshots = new TreeMap<>();
-        tables.snapshots()
-                .scan((key, _) -> {
-                    if (volumes.contains(key.volume())) {
-                        snapshots
-                                .computeIfAbsent(key.volume(), _ -> new TreeSet<>())
-                                .add(key.snapshot());
-                    }
-                });
-        return snapshots;
     }
 
     private static Answer status(TablesView tables, GroupState group, boolean brief) {

@@ -9,6 +9,7 @@ import io.ashlar.metadata.model.ScheduleRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,11 +42,16 @@ final class ScheduleChanges {
         }
         tables.schedules().remove(e.schedule());
         if (e.snapshots()) {
-            for (SnapshotRow row : tables.snapshots().rows()) {
+            List<SnapshotRow> own = new ArrayList<>();
+            tables.snapshots()
+                    .scan((_, row) -> {
+                        if (row.schedule() == e.schedule()) {
+                            own.add(row);
+                        }
+                    });
+            for (SnapshotRow row : own) {
                 // One that is planned may have gone with another of its group.
-                if (row.schedule() == e.schedule()
-                        && !row.deleted()
-                        && tables.snapshots().get(row.key()).isPresent()) {
+                if (!row.deleted() && tables.snapshots().get(row.key()).isPresent()) {
                     Heritage.delete(tables, row);
                 }
             }

@@ -96,9 +96,7 @@ final class SnapshotChanges {
         for (SnapshotRow row : snapshots) {
             tables.snapshots().remove(row.key());
             tables.planned().remove(row.id());
-        }
-        if (!snapshots.isEmpty()) {
-            tables.putCluster(tables.cluster().withSnapshotsEnded(snapshots.size()));
+            EndedSnapshots.add(tables, row.key());
         }
     }
 }

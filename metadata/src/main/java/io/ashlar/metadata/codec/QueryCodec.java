@@ -58,7 +58,7 @@ public final class QueryCodec {
             case Query.RunnerHeartbeat q -> p.setRunnerHeartbeat(JobRequestCodec.encode(q));
             case Query.ListServers q -> p.getListServersBuilder().setDetails(q.details());
             case Query.ListMirrors q -> {
-                p.setListMirrors(q.server().name());
+                p.setListMirrors(q.server().name()).setIncremental(q.incremental());
                 if (q.snapshotsEnded() >= 0) {
                     p.setSnapshotsEnded(q.snapshotsEnded());
                 }
@@ -111,7 +111,8 @@ public final class QueryCodec {
                             new Query.ListMirrors(
                                     new ServerId(p.getListMirrors()),
                                     p.hasSnapshotsEnded() ? p.getSnapshotsEnded() : -1,
-                                    p.hasMirrorsGone() ? p.getMirrorsGone() : -1));
+                                    p.hasMirrorsGone() ? p.getMirrorsGone() : -1,
+                                    p.getIncremental()));
             case LIST_NEGLECTED ->
                     new Ask.Of(new Query.ListNeglected(new ServerId(p.getListNeglected())));
             case LIST_REPLANNED ->

@@ -207,10 +207,14 @@ final class SnapshotCodec {
                         .addAllSparedSnapshots(RowCodec.encode(a.knownSnapshots().but()))
                         .setSnapshotsEnded(a.snapshotsEnded())
                         .setMirrorsGone(a.mirrorsGone());
-        a.snapshots().entrySet().stream()
+        return p.addAllSnapshots(encode(a.snapshots())).addAllEnded(encode(a.ended())).build();
+    }
+
+    private static List<Requests.SnapshotsOf> encode(Map<VolumeId, Set<SnapshotId>> snapshots) {
+        return snapshots.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .forEach(of -> p.addSnapshots(encode(of.getKey(), of.getValue())));
-        return p.build();
+                .map(of -> encode(of.getKey(), of.getValue()))
+                .toList();
     }
 
     private static Requests.SnapshotsOf encode(VolumeId volume, Set<SnapshotId> snapshots) {
@@ -225,16 +229,21 @@ final class SnapshotCodec {
         return new Answer.MirrorsOn(
                 IdCodec.mirrorIds(p.getMirrorsList()),
                 new KnownIds(p.getNextMirrorId(), RowCodec.ranges(p.getSparedMirrorsList())),
-                p.getSnapshotsList().stream()
-                        .collect(
-                                Collectors.toMap(
-                                        of -> new VolumeId(of.getVolume()),
-                                        of ->
-                                                of.getSnapshotsList().stream()
-                                                        .map(SnapshotId::new)
-                                                        .collect(Collectors.toSet()))),
+                decode(p.getSnapshotsList()),
                 new KnownIds(p.getNextSnapshotId(), RowCodec.ranges(p.getSparedSnapshotsList())),
                 p.getSnapshotsEnded(),
-                p.getMirrorsGone());
+                p.getMirrorsGone(),
+                decode(p.getEndedList()));
+    }
+
+    private static Map<VolumeId, Set<SnapshotId>> decode(List<Requests.SnapshotsOf> snapshots) {
+        return snapshots.stream()
+                .collect(
+                        Collectors.toMap(
+                                of -> new VolumeId(of.getVolume()),
+                                of ->
+                                        of.getSnapshotsList().stream()
+                                                .map(SnapshotId::new)
+                                                .collect(Collectors.toSet())));
     }
 }

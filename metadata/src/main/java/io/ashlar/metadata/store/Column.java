@@ -17,6 +17,7 @@ import io.ashlar.metadata.codec.RowCodec;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -185,6 +186,18 @@ record Column<K, V>(
                     bytes -> new SnapshotId(Keys.number(bytes)),
                     id -> Keys.number(id.value()),
                     bytes -> new VolumeId(Keys.number(bytes)));
+
+    static final Column<Long, EndedSnapshot> ENDED =
+            new Column<>(
+                    Database.DEFAULT,
+                    "ended",
+                    Keys::number,
+                    Keys::number,
+                    row ->
+                            Keys.join(
+                                    SNAPSHOTS.keyBytes().apply(row.key()),
+                                    Keys.number(row.number())),
+                    bytes -> new EndedSnapshot(Keys.last(bytes), SNAPSHOTS.key().apply(bytes)));
 
     static final Column<DeviceMirror, VolumeExtent> PLACED =
             new Column<>(

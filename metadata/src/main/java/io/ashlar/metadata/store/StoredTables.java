@@ -12,6 +12,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -114,6 +115,11 @@ record StoredTables(
     @Override
     public Table<SnapshotId, VolumeId> planned() {
         return new StoredTable<>(Column.PLANNED, bytes);
+    }
+
+    @Override
+    public Table<Long, EndedSnapshot> ended() {
+        return new StoredTable<>(Column.ENDED, bytes);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -68,6 +69,7 @@ public final class MemoryTables implements Tables {
     private final Table<SnapshotHeir, VolumeId> heirs = new Sorted<>(new TreeMap<>());
     private final Table<SnapshotKey, SnapshotRow> snapshots = new Sorted<>(new TreeMap<>());
     private final Table<SnapshotId, VolumeId> planned = new Sorted<>(new TreeMap<>());
+    private final Table<Long, EndedSnapshot> ended = new Sorted<>(new TreeMap<>());
     private final Table<Long, ScheduleRow> schedules = new Sorted<>(new TreeMap<>());
     private final Table<Long, JobRow> jobs = new Sorted<>(new TreeMap<>());
     private final Table<Long, RunnerRow> runners = new Sorted<>(new TreeMap<>());
@@ -148,6 +150,11 @@ public final class MemoryTables implements Tables {
     @Override
     public Table<SnapshotId, VolumeId> planned() {
         return planned;
+    }
+
+    @Override
+    public Table<Long, EndedSnapshot> ended() {
+        return ended;
     }
 
     @Override

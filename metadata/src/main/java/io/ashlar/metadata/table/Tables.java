@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -72,6 +73,12 @@ public interface Tables extends TablesView {
 
     @Override
     Table<SnapshotId, VolumeId> planned();
+
+    /** By default nothing that is written here is kept. */
+    @Override
+    default Table<Long, EndedSnapshot> ended() {
+        return new MemoryTables().ended();
+    }
 
     @Override
     Table<Long, ScheduleRow> schedules();

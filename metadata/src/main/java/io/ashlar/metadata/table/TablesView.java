@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.EndedSnapshot;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -83,6 +84,14 @@ public interface TablesView {
 
     /** Snapshots that are not taken yet, to their volumes: an index over {@link #snapshots()}. */
     TableView<SnapshotId, VolumeId> planned();
+
+    /**
+     * The snapshots that ended last, by their slot in a ring buffer. Peers may differ in it, and
+     * rows may be missing: by default all are.
+     */
+    default TableView<Long, EndedSnapshot> ended() {
+        return new AbsentTable<>();
+    }
 
     /** Schedule id to its row. */
     TableView<Long, ScheduleRow> schedules();

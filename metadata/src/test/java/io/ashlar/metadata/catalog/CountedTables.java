@@ -1,6 +1,7 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.metadata.table.TableView;
+import io.ashlar.metadata.table.Table;
+import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -27,14 +28,15 @@ final class CountedTables {
         return counted;
     }
 
-    TablesView view() {
-        return (TablesView)
+    /** Writable if the counted tables are. */
+    Tables view() {
+        return (Tables)
                 Proxy.newProxyInstance(
                         TablesView.class.getClassLoader(),
-                        new Class<?>[] {TablesView.class},
+                        new Class<?>[] {Tables.class},
                         (_, method, arguments) -> {
                             Object found = invoke(method, arguments);
-                            return found instanceof TableView<?, ?> table
+                            return found instanceof Table<?, ?> table
                                     ? new Counted<>(table)
                                     : found;
                         });
@@ -48,11 +50,21 @@ final class CountedTables {
         }
     }
 
-    private final class Counted<K, V> implements TableView<K, V> {
-        private final TableView<K, V> table;
+    private final class Counted<K, V> implements Table<K, V> {
+        private final Table<K, V> table;
 
-        Counted(TableView<K, V> table) {
+        Counted(Table<K, V> table) {
             this.table = table;
+        }
+
+        @Override
+        public void put(K key, V row) {
+            table.put(key, row);
+        }
+
+        @Override
+        public void remove(K key) {
+            table.remove(key);
         }
 
         @Override

@@ -27,6 +27,7 @@ public final class Same {
         assertEquals(rows(expected.heirs()), rows(actual.heirs()));
         assertEquals(rows(expected.snapshots()), rows(actual.snapshots()));
         assertEquals(rows(expected.planned()), rows(actual.planned()));
+        assertEquals(rows(expected.ended()), rows(actual.ended()));
         assertEquals(rows(expected.schedules()), rows(actual.schedules()));
         assertEquals(rows(expected.jobs()), rows(actual.jobs()));
         assertEquals(rows(expected.runners()), rows(actual.runners()));

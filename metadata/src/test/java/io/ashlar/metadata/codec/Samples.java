@@ -450,7 +450,8 @@ final class Samples {
                                 SERVER, -9, ServerReport.NONE.withMasterKeys(Set.of(MASTER)))),
                 new Ask.Of(new Query.ListInSyncMirrors(DEVICE, 301)),
                 new Ask.Of(new Query.ListJobs(List.of(VOLUME))),
-                new Ask.Of(new Query.RunnerHeartbeat(7, true)));
+                new Ask.Of(new Query.RunnerHeartbeat(7, true)),
+                new Ask.Of(new Query.ListMirrors(SERVER, 5, 6, true)));
     }
 
     static List<Reply> replies() {
@@ -648,6 +649,15 @@ final class Samples {
                                         new TableRow.Job(JOB),
                                         new TableRow.Runner(RUNNER),
                                         new TableRow.Backup(BACKUP)),
-                                true)));
+                                true)),
+                new Reply.Answered(
+                        new Answer.MirrorsOn(
+                                List.of(),
+                                KnownIds.NONE,
+                                Map.of(),
+                                KnownIds.NONE,
+                                6,
+                                0,
+                                Map.of(VOLUME, Set.of(SNAPSHOT)))));
     }
 }

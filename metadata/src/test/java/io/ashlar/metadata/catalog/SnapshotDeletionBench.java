@@ -1,0 +1,70 @@
+package io.ashlar.metadata.catalog;
+
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.store.Applied;
+import io.ashlar.metadata.store.Store;
+import io.ashlar.metadata.table.Tables;
+import io.ashlar.metadata.table.TablesView;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.function.Function;
+
+/** The leader's CPU time for one deletion, on RocksDB. Run by {@code ops/bench/snapshots}. */
+public final class SnapshotDeletionBench {
+
+    private static final int VOLUMES = 1000;
+    private static final int SNAPSHOTS_EACH = 100;
+
+    private SnapshotDeletionBench() {}
+
+    private static final class OnDisk implements ManySnapshots.Storage {
+        private final Store store;
+        private long index;
+
+        OnDisk(Store store) {
+            this.store = store;
+        }
+
+        @Override
+        public <T> T read(Function<TablesView, T> reading) {
+            return store.read(reading);
+        }
+
+        @Override
+        public <T> T apply(Function<Tables, T> change) {
+            return store.apply(new Applied(1, ++index), change);
+        }
+    }
+
+    /** Takes a directory, the number of servers, and the number of deletions. */
+    public static void main(String[] args) {
+        int servers = Integer.parseInt(args[1]);
+        double[] millis = new double[Integer.parseInt(args[2])];
+        try (Store store = Store.open(Path.of(args[0]))) {
+            ManySnapshots cluster =
+                    new ManySnapshots(new OnDisk(store), servers, VOLUMES, SNAPSHOTS_EACH);
+            long queries = 0;
+            for (int i = 0; i < millis.length; i++) {
+                double began = cpuMillis();
+                queries += cluster.delete("v" + i * 7 % VOLUMES, "s" + i / VOLUMES).size();
+                millis[i] = cpuMillis() - began;
+            }
+            double began = cpuMillis();
+            cluster.ask(new Query.ListMirrors(Cluster.server(1)));
+            double list = cpuMillis() - began;
+            Arrays.sort(millis);
+            System.out.printf(
+                    "%d servers: a deletion takes %.2f ms (mean), %.2f ms (99th percentile) and %d queries; a full list %.1f ms%n",
+                    servers,
+                    Arrays.stream(millis).average().orElseThrow(),
+                    millis[millis.length * 99 / 100],
+                    queries / millis.length,
+                    list);
+        }
+    }
+
+    private static double cpuMillis() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() / 1e6;
+    }
+}
