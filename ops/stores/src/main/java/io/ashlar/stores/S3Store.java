@@ -3,126 +3,299 @@ package io.ashlar.stores;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.function.Supplier;
-import software.amazon.awssdk.core.exception.SdkException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsRequest;
+import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
+import software.amazon.awssdk.services.s3.model.EncodingType;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
-/** Objects in a bucket, whose names begin with a prefix. */
+/**
+ * Objects in a bucket, whose names begin with a prefix. Each request goes through {@link Retries}.
+ */
 final class S3Store implements ObjectStore {
 
     private static final int CONFLICT = 409;
     private static final int PRECONDITION_FAILED = 412;
+    private static final int DELETE_BATCH = 1000;
+    private static final String NO_SUCH_KEY = "NoSuchKey";
 
     private final S3Client client;
+    private final SdkHttpClient http;
+    private final Retries retries;
     private final String bucket;
     private final String prefix;
 
-    /** {@code prefix} is empty or ends with a slash. */
-    S3Store(S3Client client, String bucket, String prefix) {
+    private volatile boolean deletesInBatches = true;
+
+    /** {@code prefix} is empty or ends with a slash. Closes both clients. */
+    S3Store(S3Client client, SdkHttpClient http, Retries retries, String bucket, String prefix) {
         this.client = client;
+        this.http = http;
+        this.retries = retries;
         this.bucket = bucket;
         this.prefix = prefix;
     }
 
     @Override
     public byte[] read(String name) {
-        return asked(
-                name,
-                () ->
-                        client.getObjectAsBytes(get -> get.bucket(bucket).key(prefix + name))
-                                .asByteArray());
+        GetObjectRequest get = get(name).build();
+        return retries.run(
+                S3Operation.READ,
+                get.key(),
+                attempt -> S3Bodies.whole(client.getObject(get), attempt));
     }
 
     @Override
     public byte[] read(String name, long offset, int length) {
-        String range = "bytes=%d-%d".formatted(offset, offset + length - 1);
-        byte[] bytes =
-                asked(
-                        name,
-                        () ->
-                                client.getObjectAsBytes(get ->
-                                                get.bucket(bucket).key(prefix + name).range(range))
-                                        .asByteArray());
-        if (bytes.length != length) {
-            throw new StorageException(ErrorCode.CORRUPT, name + " is cut off");
+        if (length == 0) {
+            return new byte[0]; // HTTP has no empty range
         }
-        return bytes;
+        GetObjectRequest get =
+                get(name).range("bytes=" + offset + "-" + (offset + length - 1)).build();
+        return retries.run(
+                S3Operation.READ,
+                get.key(),
+                attempt -> S3Bodies.range(client.getObject(get), offset, length, attempt));
+    }
+
+    private GetObjectRequest.Builder get(String name) {
+        return GetObjectRequest.builder().bucket(bucket).key(prefix + name);
     }
 
     @Override
     public void write(String name, byte[] bytes) {
-        asked(
-                name,
-                () ->
-                        client.putObject(
-                                put -> put.bucket(bucket).key(prefix + name),
-                                RequestBody.fromBytes(bytes)));
+        PutObjectRequest put = put(name, bytes).build();
+        retries.run(
+                S3Operation.WRITE,
+                put.key(),
+                attempt -> client.putObject(put, body(bytes, attempt)));
     }
 
+    /** Relies on {@code If-None-Match}, which some servers ignore or refuse. */
     @Override
     public boolean create(String name, byte[] bytes) {
-        return asked(
-                name,
-                () -> {
+        PutObjectRequest put = put(name, bytes).ifNoneMatch("*").build();
+        AtomicInteger attempts = new AtomicInteger();
+        return retries.run(
+                S3Operation.WRITE,
+                put.key(),
+                attempt -> {
+                    boolean repeated = attempts.getAndIncrement() > 0;
                     try {
-                        client.putObject(
-                                put -> put.bucket(bucket).key(prefix + name).ifNoneMatch("*"),
-                                RequestBody.fromBytes(bytes));
+                        client.putObject(put, body(bytes, attempt));
                         return true;
                     } catch (S3Exception e) {
-                        if (e.statusCode() == PRECONDITION_FAILED || e.statusCode() == CONFLICT) {
-                            return false;
+                        if (e.statusCode() != PRECONDITION_FAILED && e.statusCode() != CONFLICT) {
+                            throw e;
                         }
-                        throw e;
+                        if (repeated) {
+                            throw new StorageException(
+                                    ErrorCode.UNAVAILABLE,
+                                    "it exists, perhaps from an attempt whose response was lost",
+                                    e);
+                        }
+                        return false;
                     }
                 });
     }
 
+    /** Object Lock requires a checksum, and MD5 is the one that all servers know. */
+    private PutObjectRequest.Builder put(String name, byte[] bytes) {
+        return PutObjectRequest.builder()
+                .bucket(bucket)
+                .key(prefix + name)
+                .contentMD5(Md5Utils.md5AsBase64(bytes));
+    }
+
+    private static RequestBody body(byte[] bytes, Attempt attempt) {
+        return RequestBody.fromContentProvider(
+                () -> attempt.body(bytes), bytes.length, "application/octet-stream");
+    }
+
     @Override
     public List<Entry> list(String start) {
-        return asked(
-                start,
-                () ->
-                        client
-                                .listObjectsV2Paginator(
-                                        list -> list.bucket(bucket).prefix(prefix + start))
-                                .contents()
-                                .stream()
-                                .map(object ->
-                                        new Entry(
-                                                object.key().substring(prefix.length()),
-                                                object.size(),
-                                                object.lastModified()))
-                                .toList());
+        List<Entry> entries = new ArrayList<>();
+        forEachPage(
+                listing(prefix + start),
+                page -> {
+                    for (S3Object object : page.contents()) {
+                        String name = object.key().substring(prefix.length());
+                        entries.add(new Entry(name, object.size(), object.lastModified()));
+                    }
+                });
+        entries.sort(Comparator.comparing(Entry::name));
+        return Collections.unmodifiableList(entries);
+    }
+
+    @Override
+    public List<String> directories() {
+        Set<String> names = new TreeSet<>();
+        Consumer<String> add =
+                key -> {
+                    int slash = key.indexOf('/', prefix.length());
+                    if (slash > prefix.length()) {
+                        names.add(key.substring(prefix.length(), slash));
+                    }
+                };
+        forEachPage(
+                listing(prefix).delimiter("/"),
+                page -> {
+                    page.commonPrefixes().forEach(common -> add.accept(common.prefix()));
+                    // From a server that ignores the delimiter.
+                    page.contents().forEach(object -> add.accept(object.key()));
+                });
+        return List.copyOf(names);
+    }
+
+    /** Keys come URL-encoded, because XML cannot carry every character of a stray object's. */
+    private ListObjectsV2Request.Builder listing(String start) {
+        return ListObjectsV2Request.builder()
+                .bucket(bucket)
+                .prefix(start)
+                .encodingType(EncodingType.URL);
+    }
+
+    private void forEachPage(
+            ListObjectsV2Request.Builder listing, Consumer<ListObjectsV2Response> consumer) {
+        Set<String> tokens = new HashSet<>();
+        while (true) {
+            ListObjectsV2Request request = listing.build();
+            ListObjectsV2Response page =
+                    retries.run(
+                            S3Operation.LIST,
+                            request.prefix(),
+                            _ -> checked(client.listObjectsV2(request), request.prefix(), tokens));
+            consumer.accept(page);
+            if (!page.isTruncated()) {
+                return;
+            }
+            tokens.add(page.nextContinuationToken());
+            listing.continuationToken(page.nextContinuationToken());
+        }
+    }
+
+    /** An incomplete list must never pass: what it omits would count as absent. */
+    private static ListObjectsV2Response checked(
+            ListObjectsV2Response page, String start, Set<String> usedTokens) {
+        if (page.isTruncated() == null) {
+            throw S3Bodies.wrongResponse(
+                    "the response is not a list of objects; check AWS_ENDPOINT_URL or"
+                            + " endpoint_url");
+        }
+        String token = Optional.ofNullable(page.nextContinuationToken()).orElse("");
+        if (page.isTruncated() && (token.isEmpty() || usedTokens.contains(token))) {
+            throw S3Bodies.wrongResponse(
+                    "the server sent a truncated list without a new continuation token");
+        }
+        for (S3Object object : page.contents()) {
+            checkKey(object.key(), start);
+            if (object.size() == null || object.lastModified() == null) {
+                throw S3Bodies.wrongResponse("the list lacks the size or time of " + object.key());
+            }
+        }
+        for (CommonPrefix common : page.commonPrefixes()) {
+            checkKey(common.prefix(), start);
+        }
+        return page;
+    }
+
+    private static void checkKey(@Nullable String key, String start) {
+        if (key == null || !key.startsWith(start)) {
+            throw S3Bodies.wrongResponse("the server listed a key outside the prefix: " + key);
+        }
     }
 
     @Override
     public void delete(String name) {
-        asked(name, () -> client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
+        deleteKey(prefix + name);
     }
 
-    private <T> T asked(String name, Supplier<T> request) {
+    private void deleteKey(String key) {
+        retries.run(
+                S3Operation.DELETE,
+                key,
+                _ -> {
+                    try {
+                        client.deleteObject(delete -> delete.bucket(bucket).key(key));
+                    } catch (S3Exception e) {
+                        if (!S3Failures.code(e).equals(NO_SUCH_KEY)) {
+                            throw e;
+                        }
+                    }
+                    return key;
+                });
+    }
+
+    /**
+     * Whatever a batch does not confirm is deleted singly. That retries a transient failure of one
+     * key, reports a permanent one, and serves where the server has no batch deletion.
+     */
+    @Override
+    public void deleteAll(List<String> names) {
+        for (int from = 0; from < names.size(); from += DELETE_BATCH) {
+            List<String> keys =
+                    names.subList(from, Math.min(names.size(), from + DELETE_BATCH)).stream()
+                            .map(name -> prefix + name)
+                            .toList();
+            Set<String> gone = deletesInBatches ? deleteBatch(keys) : Set.of();
+            keys.stream().filter(key -> !gone.contains(key)).forEach(this::deleteKey);
+        }
+    }
+
+    /** Returns the keys of which the server confirms that they are gone. */
+    private Set<String> deleteBatch(List<String> keys) {
+        List<ObjectIdentifier> objects =
+                keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();
+        DeleteObjectsRequest request =
+                DeleteObjectsRequest.builder()
+                        .bucket(bucket)
+                        .delete(delete -> delete.objects(objects))
+                        .build();
         try {
-            return request.get();
-        } catch (NoSuchKeyException e) {
-            throw new StorageException(
-                    ErrorCode.NOT_FOUND,
-                    "bucket '%s' has no %s".formatted(bucket, prefix + name),
-                    e);
-        } catch (SdkException e) {
-            throw new StorageException(
-                    ErrorCode.UNAVAILABLE,
-                    "bucket '%s' fails: %s".formatted(bucket, e.getMessage()),
-                    e);
+            DeleteObjectsResponse response =
+                    retries.run(
+                            S3Operation.DELETE,
+                            keys.getFirst(),
+                            _ -> client.deleteObjects(request));
+            Set<String> gone = new HashSet<>();
+            response.deleted().forEach(deleted -> gone.add(deleted.key()));
+            response.errors().stream()
+                    .filter(error -> NO_SUCH_KEY.equals(error.code()))
+                    .forEach(error -> gone.add(error.key()));
+            return gone;
+        } catch (StorageException e) {
+            if (e.getCause() instanceof Retries.Ended) {
+                throw e;
+            }
+            deletesInBatches = false;
+            return Set.of();
         }
     }
 
     @Override
     public void close() {
         client.close();
+        http.close();
     }
 }

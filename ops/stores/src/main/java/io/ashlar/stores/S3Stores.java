@@ -1,41 +1,57 @@
 package io.ashlar.stores;
 
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.common.objects.ObjectStores;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
-import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import javax.net.ssl.TrustManager;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.SdkSystemSetting;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /**
- * Opens buckets of Amazon S3, and of whatever else speaks its protocol. Settings are those of all
- * AWS tools: environment variables and the files in {@code ~/.aws}. Nothing is asked of the
- * machine's surroundings.
+ * Opens buckets of Amazon S3 and of compatible servers, with the settings that AWS tools share:
+ * environment variables and the files in {@code ~/.aws}. The EC2 instance metadata service is
+ * contacted only with {@code AWS_EC2_METADATA_DISABLED=false}.
  */
 public final class S3Stores implements ObjectStores {
 
     private static final int CONNECTIONS = 64;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final Map<String, String> environment;
+    private final RetryLimits limits;
+    private final Consumer<String> warnings;
 
     /** For {@link java.util.ServiceLoader}. */
     public S3Stores() {
-        this(System.getenv());
+        this(
+                System.getenv(),
+                RetryLimits.DEFAULT,
+                line -> System.err.println("ashlar: warning: " + line.replaceAll("\\s+", " ")));
     }
 
-    S3Stores(Map<String, String> environment) {
+    S3Stores(Map<String, String> environment, RetryLimits limits, Consumer<String> warnings) {
         this.environment = environment;
+        this.limits = limits;
+        this.warnings = warnings;
     }
 
     @Override
@@ -49,36 +65,87 @@ public final class S3Stores implements ObjectStores {
         if (bucket == null || bucket.isEmpty()) {
             throw new IllegalArgumentException("no bucket is named");
         }
-        AwsCredentialsProvider credentials =
-                AwsCredentialsProviderChain.of(
-                        EnvironmentVariableCredentialsProvider.create(),
-                        ProfileCredentialsProvider.create());
-        return open(bucket, Objects.requireNonNullElse(address.getPath(), ""), credentials);
+        String path = Objects.requireNonNullElse(address.getPath(), "").replaceAll("^/+|/+$", "");
+        AwsSettings settings = new AwsSettings(environment);
+        // For the clients that the SDK builds by itself, such as that of single sign-on.
+        System.setProperty(
+                SdkSystemSetting.AWS_EC2_METADATA_DISABLED.property(),
+                Boolean.toString(!settings.instanceMetadata()));
+        Optional<URI> endpoint = settings.endpoint("s3");
+        OptionalInt maxAttempts = settings.maxAttempts();
+        Region region = region(settings);
+        SdkHttpClient http = http(settings);
+        Credentials credentials = new Credentials(new CredentialSources(settings, region, http));
+        S3Failures failures =
+                new S3Failures(
+                        bucket,
+                        endpoint.map(URI::toString).orElse("Amazon S3 in " + region),
+                        region.id());
+        try {
+            return new S3Store(
+                    client(settings, region, credentials, http),
+                    http,
+                    new Retries(limits, maxAttempts, failures, credentials::invalidate, warnings),
+                    bucket,
+                    path.isEmpty() ? "" : path + "/");
+        } catch (SdkException | IllegalArgumentException | IllegalStateException e) {
+            http.close();
+            throw new StorageException(
+                    ErrorCode.INVALID, "an AWS setting is not valid: " + e.getMessage(), e);
+        }
     }
 
-    ObjectStore open(String bucket, String path, AwsCredentialsProvider credentials) {
+    private static Region region(AwsSettings settings) {
+        Optional<String> named = settings.region().map(String::strip);
+        if (named.isPresent() && !named.get().isEmpty()) {
+            return Region.of(named.get());
+        }
+        if (!settings.instanceMetadata()) {
+            return Region.US_EAST_1;
+        }
+        try {
+            return new InstanceProfileRegionProvider().getRegion();
+        } catch (SdkException e) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "the instance metadata service names no region; set AWS_REGION ("
+                            + e.getMessage()
+                            + ")",
+                    e);
+        }
+    }
+
+    private SdkHttpClient http(AwsSettings settings) {
+        TrustManager[] trust = TrustedCertificates.of(settings);
+        return Apache5HttpClient.builder()
+                .maxConnections(CONNECTIONS)
+                .connectionTimeout(CONNECT_TIMEOUT)
+                .connectionAcquisitionTimeout(limits.stall())
+                .socketTimeout(limits.stall())
+                .tlsTrustManagersProvider(() -> trust)
+                .build();
+    }
+
+    private static S3Client client(
+            AwsSettings settings, Region region, Credentials credentials, SdkHttpClient http) {
         S3ClientBuilder builder =
                 S3Client.builder()
+                        .httpClient(http)
                         .credentialsProvider(credentials)
-                        .region(
-                                Region.of(
-                                        setting("AWS_REGION", "AWS_DEFAULT_REGION")
-                                                .orElse("us-east-1")))
+                        .region(region)
+                        .defaultsMode(DefaultsMode.STANDARD)
+                        .forcePathStyle(settings.pathStyle())
                         // Some servers know neither bodies in chunks nor the newer checksums.
                         .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                        .httpClientBuilder(Apache5HttpClient.builder().maxConnections(CONNECTIONS));
-        setting("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
-                .ifPresent(url -> builder.endpointOverride(URI.create(url)).forcePathStyle(true));
-        String prefix = path.replaceAll("^/+|/+$", "");
-        return new S3Store(builder.build(), bucket, prefix.isEmpty() ? "" : prefix + "/");
-    }
-
-    private Optional<String> setting(String... names) {
-        return Stream.of(names)
-                .map(name -> environment.getOrDefault(name, ""))
-                .filter(value -> !value.isEmpty())
-                .findFirst();
+                        .addPlugin(LegacyMd5Plugin.create())
+                        .overrideConfiguration(client ->
+                                client.defaultProfileFile(settings.files())
+                                        .defaultProfileName(settings.profileName())
+                                        .retryStrategy(AwsRetryStrategy.doNotRetry())
+                                        .addExecutionInterceptor(new Attempt.Observer()));
+        settings.endpoint("s3").ifPresent(builder::endpointOverride);
+        return builder.build();
     }
 }

@@ -1,0 +1,158 @@
+package io.ashlar.stores;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import software.amazon.awssdk.profiles.Profile;
+import software.amazon.awssdk.profiles.ProfileFile;
+
+/**
+ * The settings that AWS tools share: environment variables first, then the selected profile of the
+ * config and credentials files. The files are read once; {@link #reloaded} reads them again.
+ */
+final class AwsSettings {
+
+    private final Map<String, String> environment;
+    private final ProfileFile files;
+
+    AwsSettings(Map<String, String> environment) {
+        this.environment = environment;
+        Path home = Path.of(variable("HOME").orElse(System.getProperty("user.home")), ".aws");
+        ProfileFile.Aggregator both = ProfileFile.aggregator();
+        read(
+                        variable("AWS_SHARED_CREDENTIALS_FILE")
+                                .map(this::path)
+                                .orElse(home.resolve("credentials")),
+                        ProfileFile.Type.CREDENTIALS)
+                .ifPresent(both::addFile);
+        read(
+                        variable("AWS_CONFIG_FILE").map(this::path).orElse(home.resolve("config")),
+                        ProfileFile.Type.CONFIGURATION)
+                .ifPresent(both::addFile);
+        files = both.build();
+    }
+
+    private static Optional<ProfileFile> read(Path file, ProfileFile.Type type) {
+        if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(ProfileFile.builder().content(file).type(type).build());
+        } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+            throw invalid("cannot read %s: %s".formatted(file, e.getMessage()));
+        }
+    }
+
+    AwsSettings reloaded() {
+        return new AwsSettings(environment);
+    }
+
+    ProfileFile files() {
+        return files;
+    }
+
+    String profileName() {
+        return variable("AWS_PROFILE").orElse("default");
+    }
+
+    Optional<Profile> profile() {
+        return files.profile(profileName());
+    }
+
+    /** An empty variable counts as unset. */
+    Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    private Optional<String> property(String name) {
+        return profile().flatMap(profile -> profile.property(name)).filter(v -> !v.isEmpty());
+    }
+
+    /** Expands a leading {@code ~/}. */
+    Path path(String text) {
+        return text.startsWith("~/")
+                ? Path.of(
+                        variable("HOME").orElse(System.getProperty("user.home")), text.substring(2))
+                : Path.of(text);
+    }
+
+    Optional<String> region() {
+        return variable("AWS_REGION")
+                .or(() -> variable("AWS_DEFAULT_REGION"))
+                .or(() -> property("region"));
+    }
+
+    /** The address that replaces Amazon's for a service, {@code s3} or {@code sts}. */
+    Optional<URI> endpoint(String service) {
+        return variable("AWS_ENDPOINT_URL_" + service.toUpperCase(Locale.ROOT))
+                .or(() -> variable("AWS_ENDPOINT_URL"))
+                .or(() ->
+                        property("services")
+                                .flatMap(name -> files.getSection("services", name))
+                                .flatMap(section -> section.property(service + ".endpoint_url")))
+                .or(() -> property("endpoint_url"))
+                .map(AwsSettings::url);
+    }
+
+    private static URI url(String text) {
+        String problem =
+                "the endpoint '%s' is not a URL: set AWS_ENDPOINT_URL or endpoint_url to https://HOST[:PORT]"
+                        .formatted(text);
+        try {
+            URI url = new URI(text);
+            String scheme = String.valueOf(url.getScheme()).toLowerCase(Locale.ROOT);
+            if (url.getHost() == null || !(scheme.equals("http") || scheme.equals("https"))) {
+                throw invalid(problem);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw new StorageException(ErrorCode.INVALID, problem, e);
+        }
+    }
+
+    /** Whether the bucket is named in the path of a URL, and not in its host. */
+    boolean pathStyle() {
+        return switch (property("s3.addressing_style").orElse("auto")) {
+            case "path" -> true;
+            case "virtual" -> false;
+            default -> endpoint("s3").isPresent();
+        };
+    }
+
+    Optional<Path> caBundle() {
+        return variable("AWS_CA_BUNDLE").or(() -> property("ca_bundle")).map(this::path);
+    }
+
+    OptionalInt maxAttempts() {
+        return variable("AWS_MAX_ATTEMPTS")
+                .or(() -> property("max_attempts"))
+                .map(text -> OptionalInt.of(positive("AWS_MAX_ATTEMPTS or max_attempts", text)))
+                .orElse(OptionalInt.empty());
+    }
+
+    static int positive(String setting, String text) {
+        if (!text.matches("0*[1-9][0-9]{0,8}")) {
+            throw invalid("%s must be a positive number, not '%s'".formatted(setting, text));
+        }
+        return Integer.parseInt(text);
+    }
+
+    /**
+     * Whether the EC2 instance metadata service may be contacted: only if a setting asks for it.
+     */
+    boolean instanceMetadata() {
+        return variable("AWS_EC2_METADATA_DISABLED").filter("false"::equalsIgnoreCase).isPresent();
+    }
+
+    static StorageException invalid(String message) {
+        return new StorageException(ErrorCode.INVALID, message);
+    }
+}

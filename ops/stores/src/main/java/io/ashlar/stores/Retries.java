@@ -1,0 +1,140 @@
+package io.ashlar.stores;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Repeats the requests of one store while their failures are transient. The SDK's own retries are
+ * off: its quota ends them during an outage, and they do not cover a response's body. Thread-safe.
+ */
+final class Retries {
+
+    /** The failure was transient, but the limits or an interrupt ended the retries. */
+    static final class Ended extends RuntimeException {
+
+        private static final long serialVersionUID = 1L;
+
+        Ended(Throwable cause) {
+            super(cause);
+        }
+    }
+
+    private final RetryLimits limits;
+    private final OptionalInt maxAttempts;
+    private final S3Failures failures;
+    private final Runnable renewCredentials;
+    private final Consumer<String> warnings;
+
+    /** Whether the endpoint has ever answered as an S3 server. */
+    private volatile boolean answered;
+
+    /** Set until the next success, so that a failed command's cleanup does not wait again. */
+    private volatile boolean givenUp;
+
+    private long nextWarningNanos = System.nanoTime();
+
+    /** {@code maxAttempts} replaces the long window. */
+    Retries(
+            RetryLimits limits,
+            OptionalInt maxAttempts,
+            S3Failures failures,
+            Runnable renewCredentials,
+            Consumer<String> warnings) {
+        this.limits = limits;
+        this.maxAttempts = maxAttempts;
+        this.failures = failures;
+        this.renewCredentials = renewCredentials;
+        this.warnings = warnings;
+    }
+
+    /** Throws {@link StorageException}; after an interrupt the thread's flag stays set. */
+    <T> T run(S3Operation operation, String key, Function<Attempt, T> request) {
+        long failingSinceNanos = 0;
+        boolean renewed = false;
+        int attempts = 0;
+        try {
+            while (true) {
+                attempts++;
+                Attempt attempt =
+                        new Attempt(
+                                hasLongWindow() ? limits.stall() : limits.shortWindow(),
+                                limits.stall());
+                try {
+                    T result = attempt.run(request);
+                    answered = true;
+                    givenUp = false;
+                    return result;
+                } catch (RuntimeException e) {
+                    if (attempts == 1) {
+                        failingSinceNanos = System.nanoTime() - attempt.idle().toNanos();
+                    }
+                    if (S3Failures.isS3Error(e)) {
+                        answered = true;
+                    }
+                    if (S3Failures.isExpiredToken(e) && !renewed) {
+                        renewed = true;
+                        renewCredentials.run();
+                        continue;
+                    }
+                    S3Failures.Failure failure =
+                            failures.classify(operation, key, e, attempt.sent(), answered);
+                    if (!failure.isTransient()) {
+                        throw new StorageException(failure.code(), failure.message(), e);
+                    }
+                    Duration failing = Duration.ofNanos(System.nanoTime() - failingSinceNanos);
+                    Thread.sleep(backoff(failure, e, attempts, failing));
+                }
+            }
+        } catch (InterruptedException e) {
+            if (attempts > 1) {
+                givenUp = true;
+            }
+            Thread.currentThread().interrupt();
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    failures.describe(operation, key, "interrupted"),
+                    new Ended(e));
+        }
+    }
+
+    private boolean hasLongWindow() {
+        return answered && !givenUp;
+    }
+
+    /** The delay before the next attempt; throws if there is none. */
+    private Duration backoff(
+            S3Failures.Failure failure, RuntimeException cause, int attempts, Duration failing) {
+        Duration delay = limits.delay(attempts, ThreadLocalRandom.current().nextDouble());
+        boolean longWindow = hasLongWindow();
+        Duration window = longWindow ? limits.window() : limits.shortWindow();
+        boolean timed = !longWindow || maxAttempts.isEmpty();
+        if (attempts >= maxAttempts.orElse(Integer.MAX_VALUE)
+                || (timed && failing.plus(delay).compareTo(window) > 0)) {
+            givenUp = true;
+            throw new StorageException(
+                    failure.code(),
+                    "%s; gave up after attempt %d and %d s"
+                            .formatted(failure.message(), attempts, failing.toSeconds()),
+                    new Ended(cause));
+        }
+        // One failure is routine, for example on a connection that the server has closed.
+        if (longWindow && attempts > 1 && isWarningDue()) {
+            warnings.accept("%s; retrying after attempt %d".formatted(failure.message(), attempts));
+        }
+        return delay;
+    }
+
+    private synchronized boolean isWarningDue() {
+        long now = System.nanoTime();
+        if (now - nextWarningNanos < 0) {
+            return false;
+        }
+        nextWarningNanos = now + limits.warningInterval().toNanos();
+        return true;
+    }
+}

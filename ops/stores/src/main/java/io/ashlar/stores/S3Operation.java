@@ -1,0 +1,25 @@
+package io.ashlar.stores;
+
+/** What a request does, and the permission that it needs. */
+enum S3Operation {
+    READ("read", "s3:GetObject"),
+    WRITE("write", "s3:PutObject"),
+    LIST("list", "s3:ListBucket"),
+    DELETE("delete", "s3:DeleteObject");
+
+    private final String verb;
+    private final String permission;
+
+    S3Operation(String verb, String permission) {
+        this.verb = verb;
+        this.permission = permission;
+    }
+
+    String verb() {
+        return verb;
+    }
+
+    String permission() {
+        return permission;
+    }
+}

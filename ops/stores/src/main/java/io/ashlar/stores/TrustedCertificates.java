@@ -1,0 +1,120 @@
+package io.ashlar.stores;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificate authorities that may vouch for a store. A CA bundle in the settings replaces all
+ * others. Without one they are Java's and the operating system's: the Java runtime of the Debian
+ * package does not know what {@code update-ca-certificates} has added.
+ */
+final class TrustedCertificates {
+
+    /** Debian and Alpine; Red Hat; SUSE. */
+    private static final List<String> SYSTEM_BUNDLES =
+            List.of(
+                    "/etc/ssl/certs/ca-certificates.crt",
+                    "/etc/pki/tls/certs/ca-bundle.crt",
+                    "/etc/ssl/ca-bundle.pem");
+
+    private static final Pattern PEM =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
+
+    private TrustedCertificates() {}
+
+    static TrustManager[] of(AwsSettings settings) {
+        try {
+            Optional<Path> bundle = settings.caBundle();
+            List<Certificate> trusted =
+                    bundle.isPresent() ? configured(bundle.get()) : defaults(settings);
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (int i = 0; i < trusted.size(); i++) {
+                store.setCertificateEntry(Integer.toString(i), trusted.get(i));
+            }
+            return trustManagers(store);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "cannot load the trusted certificates: %s; check AWS_CA_BUNDLE or ca_bundle"
+                            .formatted(e),
+                    e);
+        }
+    }
+
+    private static List<Certificate> configured(Path bundle)
+            throws IOException, CertificateException {
+        List<Certificate> found = read(bundle);
+        if (found.isEmpty()) {
+            throw new CertificateException(bundle + " holds no PEM certificate");
+        }
+        return found;
+    }
+
+    private static List<Certificate> defaults(AwsSettings settings)
+            throws IOException, GeneralSecurityException {
+        List<Certificate> found = new ArrayList<>();
+        for (TrustManager manager : trustManagers(null)) {
+            if (manager instanceof X509TrustManager java) {
+                found.addAll(List.of(java.getAcceptedIssuers()));
+            }
+        }
+        // An explicit Java trust store is meant to be the only one.
+        if (System.getProperty("javax.net.ssl.trustStore") == null) {
+            Optional<Path> system =
+                    Stream.concat(
+                                    settings.variable("SSL_CERT_FILE").stream(),
+                                    SYSTEM_BUNDLES.stream())
+                            .map(Path::of)
+                            .filter(file -> Files.isRegularFile(file) && Files.isReadable(file))
+                            .findFirst();
+            if (system.isPresent()) {
+                found.addAll(read(system.get()));
+            }
+        }
+        return found;
+    }
+
+    private static List<Certificate> read(Path bundle) throws IOException, CertificateException {
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        String text = Files.readString(bundle, StandardCharsets.ISO_8859_1);
+        List<Certificate> found = new ArrayList<>();
+        for (String pem : PEM.matcher(text).results().map(MatchResult::group).toList()) {
+            try {
+                byte[] bytes = pem.getBytes(StandardCharsets.ISO_8859_1);
+                found.add(factory.generateCertificate(new ByteArrayInputStream(bytes)));
+            } catch (CertificateException _) {
+                // Java rejects some certificates that OpenSSL accepts. The others still count.
+            }
+        }
+        return found;
+    }
+
+    private static TrustManager[] trustManagers(@Nullable KeyStore store)
+            throws GeneralSecurityException {
+        TrustManagerFactory factory =
+                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory.getTrustManagers();
+    }
+}
