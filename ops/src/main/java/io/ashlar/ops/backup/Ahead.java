@@ -1,7 +1,9 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -10,41 +12,76 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /**
- * Does work on many threads and hands over the results in the order in which it was asked for, on
- * the thread that asks. So many pieces at most are under way or wait to be taken.
+ * Runs tasks concurrently, and passes their results to the submitting thread in the order of
+ * submission. The number of tasks in flight is bounded, and so is the memory that they declare.
  *
  * @param <T> a result
  */
 final class Ahead<T> implements AutoCloseable {
+    private record Task<T>(Future<T> result, long bytes) {}
 
-    private final int most;
+    private final ExecutorService threads;
+    private final int maxTasks;
+    private final long maxBytes;
     private final Consumer<T> use;
-    private final ArrayDeque<Future<T>> underWay = new ArrayDeque<>();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ArrayDeque<Task<T>> inFlight = new ArrayDeque<>();
+    private long bytes;
 
-    Ahead(int most, Consumer<T> use) {
-        this.most = most;
+    Ahead(int maxTasks, Consumer<T> use) {
+        this(Executors.newVirtualThreadPerTaskExecutor(), maxTasks, Long.MAX_VALUE, use);
+    }
+
+    /** Shuts {@code threads} down when it is closed. */
+    Ahead(ExecutorService threads, int maxTasks, long maxBytes, Consumer<T> use) {
+        this.threads = threads;
+        this.maxTasks = maxTasks;
+        this.maxBytes = maxBytes;
         this.use = use;
     }
 
-    /** Begins some work once there is room. */
+    /** Starts a task as soon as the bounds allow it. */
     void add(Callable<T> work) {
-        if (underWay.size() == most) {
-            take();
-        }
-        underWay.add(threads.submit(work));
+        add(0, work);
     }
 
-    /** Waits for all that was asked for. */
+    /** The same for a task that holds this much memory until its result is used. */
+    void add(long taskBytes, Callable<T> work) {
+        while (!inFlight.isEmpty()
+                && (inFlight.size() >= maxTasks || bytes + taskBytes > maxBytes)) {
+            take();
+        }
+        bytes += taskBytes;
+        inFlight.add(new Task<>(threads.submit(work), taskBytes));
+    }
+
+    /** Adds a task that runs only after all earlier ones have succeeded. */
+    void addAfterEarlier(Callable<T> work) {
+        List<Task<T>> earlier = List.copyOf(inFlight);
+        add(() -> {
+            earlier.forEach(task -> await(task.result));
+            return work.call();
+        });
+    }
+
+    /** Waits for all tasks. */
     void finish() {
-        while (!underWay.isEmpty()) {
+        while (!inFlight.isEmpty()) {
             take();
         }
     }
 
     private void take() {
+        Task<T> first = inFlight.remove();
+        bytes -= first.bytes;
+        use.accept(await(first.result));
+    }
+
+    private T await(Future<T> result) {
         try {
-            use.accept(underWay.remove().get());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            return result.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StorageException why) {
                 throw new StorageException(why.code(), String.valueOf(why.getMessage()), why);
@@ -52,11 +89,11 @@ final class Ahead<T> implements AutoCloseable {
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
+            throw new StorageException(ErrorCode.UNAVAILABLE, "the command was interrupted", e);
         }
     }
 
-    /** Ends what is under way. */
+    /** Interrupts the tasks in flight, and waits for their end. */
     @Override
     public void close() {
         threads.shutdownNow();

@@ -3,164 +3,183 @@ package io.ashlar.ops.backup;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.ClusterId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
-import io.ashlar.ops.attach.BulkClient;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
- * Sends what changed since the last backup: 1. packs with data, and with the maps of the parts that
- * changed; 2. once all are stored, the root. One thread.
+ * Saves a snapshot under the volume's lock. One thread.
+ *
+ * <ol>
+ *   <li>Packs with the changed blocks and maps are uploaded, with a checkpoint from time to time.
+ *   <li>A last checkpoint names the whole backup. If the lock is taken over after the next check,
+ *       that keeps the packs until the root arrives.
+ *   <li>A listing shows that the store has every pack that the backup needs.
+ *   <li>The root is written. The backup is reported only if the lock was still held afterwards.
+ * </ol>
  */
 final class BackupCreation {
-
     private final VolumeStore store;
-    private final ClusterId cluster;
-    private final SnapshotSource source;
+    private final VolumeLock lock;
+    private final BackupSource source;
+    private final String name;
     private final DoubleConsumer progress;
-    private final NewPacks packs;
-    private BackupMap map = new BackupMap();
-    private Leaf leaf = new Leaf();
-    private int part = -1;
+    private final Roots roots;
 
-    /**
-     * Of a snapshot.
-     *
-     * @param cluster that has it
-     * @param progress hears how far it is, from 0 to 1
-     */
+    /** {@code progress} receives values from 0 to 1. */
     BackupCreation(
-            VolumeStore store, ClusterId cluster, SnapshotSource source, DoubleConsumer progress) {
+            VolumeStore store,
+            VolumeLock lock,
+            BackupSource source,
+            String name,
+            DoubleConsumer progress) {
         this.store = store;
-        this.cluster = cluster;
+        this.lock = lock;
         this.source = source;
+        this.name = name;
         this.progress = progress;
-        this.packs = new NewPacks(store);
+        this.roots = Roots.read(store);
     }
 
-    private boolean encrypted() {
-        return source.volume().volume().policy().key().isPresent();
-    }
-
-    Backup run(String name) {
-        if (encrypted() && !store.encrypts()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "volume '%s' is encrypted, and its backups have to be: add --key FILE"
-                            .formatted(store.volume()));
+    /** With {@code full}, no data is shared with earlier backups. */
+    Root run(boolean full) {
+        check();
+        if (!roots.labelled()) {
+            StoreLabel.expected(store).write(store);
         }
-        try (VolumeLock lock = VolumeLock.take(store)) {
-            boolean labelled = store.checkKey();
-            List<Backup> earlier = labelled ? store.backups() : List.of();
-            if (earlier.stream().anyMatch(backup -> backup.name().equals(name))) {
-                throw new StorageException(
-                        ErrorCode.ALREADY_EXISTS,
-                        "backup '%s@%s' exists".formatted(store.volume(), name));
+        while (true) {
+            int known = store.unreadablePacks().size();
+            try {
+                return attempt(full);
+            } catch (StorageException e) {
+                // A damaged map of the base was found: the next attempt does not use its pack.
+                if (!VolumeStore.isDamage(e) || store.unreadablePacks().size() == known) {
+                    throw e;
+                }
+            } finally {
+                StoredPacks.markUnreadable(store);
             }
-            try (packs) {
-                store.label(labelled);
-                Place root = send(base(earlier), smallestSize(earlier));
-                lock.check();
-                Backup backup = describe(name, root);
-                store.add(backup);
-                return backup;
-            } catch (RuntimeException e) { // whatever it is
-                packs.takeBack(e);
+        }
+    }
+
+    private void check() {
+        if (!roots.labelled() && roots.readable().isEmpty()) {
+            store.key().ifPresent(BackupKey::requireOneLine);
+        }
+        if (roots.contains(name)) {
+            throw new StorageException(
+                    ErrorCode.ALREADY_EXISTS,
+                    "backup '%s@%s' exists".formatted(store.volume(), name));
+        }
+        if (!roots.readable().isEmpty() && roots.of(source.identity()).isEmpty()) {
+            store.warn(
+                    "the earlier backups named '%s' are of %s; they are kept separately from this volume's"
+                            .formatted(
+                                    store.volume(),
+                                    roots.clusters().contains(source.cluster().toString())
+                                            ? "another volume with that name"
+                                            : "another cluster"));
+        }
+    }
+
+    private Root attempt(boolean full) {
+        List<String> earlier = NewPacks.listByCommands(store, store.checkpoints());
+        Baseline baseline =
+                new Baseline(store, source, roots, Root.readAll(store, earlier).values(), full);
+        if (!baseline.unusable().isEmpty()) {
+            store.warn(
+                    "%d packs of earlier backups of '%s' are missing or damaged, so their blocks are sent again"
+                            .formatted(baseline.unusable().size(), store.volume()));
+        }
+        try (NewPacks packs = new NewPacks(store)) {
+            Checkpoints checkpoints = new Checkpoints(store, packs, earlier);
+            Root root;
+            try {
+                root = upload(baseline, packs, checkpoints);
+            } catch (StorageException e) {
+                if (e.code() == ErrorCode.NO_SPACE) {
+                    discard(packs, checkpoints, e);
+                }
                 throw e;
             }
+            lock.check();
+            root.write(store, store.root(name));
+            lock.check();
+            checkpoints.deleteAll();
+            progress.accept(1);
+            return root;
         }
     }
 
-    /** The backup that this one differs least from. */
-    private Optional<Backup> base(List<Backup> earlier) {
-        return earlier.stream()
-                .filter(backup -> backup.isBaseOf(cluster, source.snapshot()))
-                .max(Comparator.comparingLong(Backup::snapshotId));
-    }
-
-    /** Of this snapshot and the backups that it may build on. */
-    private long smallestSize(List<Backup> earlier) {
-        return earlier.stream()
-                .filter(backup -> backup.isBaseOf(cluster, source.snapshot()))
-                .mapToLong(Backup::size)
-                .reduce(source.snapshot().sizeBytes(), Math::min);
-    }
-
-    private Place send(Optional<Backup> base, long smallestSize) {
-        Optional<SnapshotMark> since = base.map(Backup::mark).flatMap(SnapshotMark::parse);
-        if (since.isPresent()) {
-            map = store.map(base.get());
+    private Root upload(Baseline baseline, NewPacks packs, Checkpoints checkpoints) {
+        BackupMap map = baseline.map();
+        long size = source.snapshot().sizeBytes();
+        MapUpdate.Listener listener =
+                (part, leaf, endBlock) -> {
+                    long saved = Math.min(size, part * Leaf.BYTES + (long) endBlock * Blocks.SIZE);
+                    if (saved < size) {
+                        progress.accept((double) saved / size);
+                    }
+                    if (packs.isAtPackBoundary()
+                            && saved > baseline.resumesAt()
+                            && checkpoints.isDueAfterPack()) {
+                        BackupMap head = checkpoints.below(map, part, leaf, endBlock);
+                        checkpoints.write(describe(baseline, head, packs.map(head), packs, saved));
+                    }
+                };
+        try (MapUpdate update =
+                new MapUpdate(store, source, map, baseline.unusable(), packs, listener)) {
+            baseline.changes(new ChangesByPart(map.partsUsing(baseline.unusable()), update::add));
+            update.finish();
         }
-        try (BulkClient volume = source.open();
-                ChunkReader chunks = new ChunkReader(volume, store.form(), this::take)) {
-            if (since.isPresent()) {
-                long complete = map.completeBelow(base.orElseThrow().size(), smallestSize);
-                source.changes(since.get(), complete, chunks::add);
-            } else {
-                source.data(chunks::add);
-            }
-            chunks.finish();
-        }
-        endPart();
-        if (smallestSize < source.snapshot().sizeBytes()) {
+        if (baseline.coversGrowth()) {
             map.markRepaired();
         }
-        Place root = packs.map(map);
+        Place place = packs.map(map);
+        checkpoints.write(describe(baseline, map, place, packs, size));
         packs.finish();
-        progress.accept(1);
-        return root;
+        Set<String> lost = StoredPacks.list(store).unusable(place, map);
+        if (!lost.isEmpty()) {
+            throw NewPacks.lost(lost);
+        }
+        return describe(baseline, map, place, packs, 0);
     }
 
-    private void take(ChunkReader.Chunk chunk) {
-        if (chunk.part() != part) {
-            endPart();
-            part = chunk.part();
-            BackupMap.Part before = map.parts().get(part);
-            leaf = before == null ? new Leaf() : store.leaf(before.place());
-            progress.accept(
-                    (double) part * Leaf.BLOCKS * Blocks.SIZE / source.snapshot().sizeBytes());
-        }
-        Optional<Place> place = chunk.data().map(packs::data);
-        int index = 0;
-        for (ChunkReader.Span span : chunk.spans()) {
-            if (place.isPresent()) {
-                leaf.put(span.first(), new Leaf.Piece(span.count(), place.get(), index));
-            } else {
-                leaf.clear(span.first(), span.count());
-            }
-            index += span.count();
+    /** Gives a full store its space back. A command that took the lock over may need the packs. */
+    private void discard(NewPacks packs, Checkpoints checkpoints, StorageException cause) {
+        try {
+            List<String> sent = packs.cancel();
+            checkpoints.deleteOwn();
+            lock.check();
+            store.objects().deleteAll(sent);
+        } catch (StorageException e) {
+            cause.addSuppressed(e);
         }
     }
 
-    private void endPart() {
-        if (part >= 0) {
-            if (leaf.isEmpty()) {
-                map.parts().remove(part);
-            } else {
-                map.parts().put(part, packs.leaf(leaf));
-            }
-        }
-    }
-
-    private Backup describe(String name, Place root) {
+    private Root describe(
+            Baseline baseline, BackupMap map, Place place, NewPacks packs, long savedBytes) {
         SnapshotRow snapshot = source.snapshot();
-        return new Backup(
-                Backup.FORMAT,
-                cluster.toString(),
-                store.volume(),
-                snapshot.volume().value(),
-                name,
-                snapshot.id().value(),
-                snapshot.atMillis(),
-                snapshot.sizeBytes(),
-                map.blocks() * Blocks.SIZE,
-                packs.bytes(),
-                SnapshotMark.of(snapshot).toString(),
-                encrypted(),
-                root);
+        Backup backup =
+                new Backup(
+                        Backup.FORMAT,
+                        source.cluster().toString(),
+                        store.volume(),
+                        snapshot.volume().value(),
+                        name,
+                        snapshot.id().value(),
+                        snapshot.atMillis(),
+                        snapshot.sizeBytes(),
+                        map.blocks() * Blocks.SIZE,
+                        packs.bytes(),
+                        SnapshotMark.of(snapshot).toString(),
+                        source.encrypted(),
+                        place);
+        return new Root(
+                backup,
+                new Root.Extension(
+                        roots.nextSequence(), baseline.timeline(), baseline.isFull(), savedBytes));
     }
 }

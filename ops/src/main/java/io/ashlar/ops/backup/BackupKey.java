@@ -1,11 +1,13 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.config.TextFile;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
 import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
@@ -16,30 +18,69 @@ public final class BackupKey {
 
     private static final int LEAST_BYTES = 32;
 
+    private static final int CHECK_BYTES = 16;
+
     private final SecretKey secret;
+    private final Optional<KeyFile> file;
 
     BackupKey(byte[] secret) {
+        this(secret, Optional.empty());
+    }
+
+    private BackupKey(byte[] secret, Optional<KeyFile> file) {
         this.secret = new SecretKeySpec(secret, "Generic");
+        this.file = file;
     }
 
     /**
-     * Reads a key: a line of at least 32 characters, as {@code openssl rand -base64 32} prints.
+     * Reads a key: a line of at least 32 characters, as {@code openssl rand -base64 32} prints. Of
+     * a file with several lines only the first counts, because earlier releases made stores so.
      *
      * @throws StorageException {@code INVALID} if there is none
      */
-    public static BackupKey read(Path file) {
-        String line =
-                TextFile.read(file).lines().stream()
-                        .filter(text -> !text.isBlank())
-                        .findFirst()
-                        .orElse("");
-        byte[] secret = line.strip().getBytes(StandardCharsets.UTF_8);
+    public static BackupKey read(Path path) {
+        KeyFile file = KeyFile.read(path);
+        byte[] secret = file.firstLine().getBytes(StandardCharsets.UTF_8);
         if (secret.length < LEAST_BYTES) {
+            file.requireOneLine();
             throw new StorageException(
                     ErrorCode.INVALID,
-                    file + " is too short for a key: 'openssl rand -base64 32' makes one");
+                    "%s is %s: 'openssl rand -base64 32' makes one"
+                            .formatted(
+                                    path,
+                                    secret.length == 0
+                                            ? "empty, and holds no key"
+                                            : "too short for a key"));
         }
-        return new BackupKey(secret);
+        return new BackupKey(secret, Optional.of(file));
+    }
+
+    /** What is wrong with the key's file, although the key can be used to read backups. */
+    public List<String> warnings() {
+        return file.map(KeyFile::warnings).orElse(List.of());
+    }
+
+    /** A store is changed only with a key that other users cannot know. */
+    void requireSecret() {
+        file.ifPresent(KeyFile::requireSecret);
+    }
+
+    /** A new store begins only with a file that is used as a whole. */
+    void requireOneLine() {
+        file.ifPresent(KeyFile::requireOneLine);
+    }
+
+    /** Completes the message that this is the wrong key. */
+    String hint() {
+        return file.map(KeyFile::hint).orElse("");
+    }
+
+    /** Identifies the key without revealing it. */
+    String checkValue(String salt) {
+        byte[] derived =
+                derive(salt.getBytes(StandardCharsets.UTF_8), "ashlar backup key check")
+                        .getEncoded();
+        return HexFormat.of().formatHex(derived, 0, CHECK_BYTES);
     }
 
     /** A key for one purpose. */

@@ -1,10 +1,12 @@
 package io.ashlar.ops.backup;
 
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Where the maps of a backup's parts lie. Parts that did not change are shared with earlier
@@ -19,13 +21,20 @@ final class BackupMap {
      * @param data the packs that it names
      * @param blocks with data
      */
-    record Part(Place place, Set<String> data, int blocks) {}
+    record Part(Place place, List<String> data, int blocks) {
+        boolean uses(Set<String> packs) {
+            return packs.contains(place.pack()) || data.stream().anyMatch(packs::contains);
+        }
+    }
 
     private final TreeMap<Integer, Part> parts = new TreeMap<>();
 
+    /** Stored after {@link #repaired}, one number for each pack. */
+    private final Map<String, Integer> minLengths = new HashMap<>();
+
     /**
      * Whether the gaps that {@link #completeBelow} describes were filled. It is stored as the
-     * number 1 after the parts, where earlier versions do not read.
+     * number 1 or 0 after the parts, where earlier versions do not read.
      */
     private boolean repaired;
 
@@ -47,8 +56,36 @@ final class BackupMap {
     }
 
     /** By the part's number: it begins at that many times {@link Leaf#BLOCKS}. */
-    Map<Integer, Part> parts() {
+    NavigableMap<Integer, Part> parts() {
         return parts;
+    }
+
+    /** A pack that is shorter than this was truncated; 0 if an earlier release wrote the map. */
+    int minLength(String pack) {
+        return minLengths.getOrDefault(pack, 0);
+    }
+
+    void addMinLengths(Map<String, Integer> lengths) {
+        minLengths.putAll(lengths);
+    }
+
+    void addMinLengths(BackupMap other) {
+        minLengths.putAll(other.minLengths);
+    }
+
+    /** The numbers of the parts that need one of these packs. */
+    List<Integer> partsUsing(Set<String> packs) {
+        return parts.entrySet().stream()
+                .filter(part -> part.getValue().uses(packs))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Replaces the parts below {@code end} by those of another map. */
+    void replaceBelow(int end, BackupMap other) {
+        parts.headMap(end).clear();
+        parts.putAll(other.parts.headMap(end));
+        addMinLengths(other);
     }
 
     long blocks() {
@@ -57,7 +94,7 @@ final class BackupMap {
 
     /** All that it names. */
     Set<String> packs() {
-        Set<String> packs = new TreeSet<>();
+        Set<String> packs = new HashSet<>();
         for (Part part : parts.values()) {
             packs.add(part.place.pack());
             packs.addAll(part.data);
@@ -66,8 +103,8 @@ final class BackupMap {
     }
 
     byte[] bytes() {
-        List<String> names = List.copyOf(packs());
-        Map<String, Integer> numbers = new TreeMap<>();
+        List<String> names = packs().stream().sorted().toList();
+        Map<String, Integer> numbers = new HashMap<>();
         BytesOut out = new BytesOut();
         out.number(names.size());
         for (String name : names) {
@@ -85,8 +122,9 @@ final class BackupMap {
             out.number(part.data.size());
             part.data.forEach(name -> out.number(numbers.getOrDefault(name, 0)));
         }
-        if (repaired) {
-            out.number(1);
+        if (repaired || !minLengths.isEmpty()) {
+            out.number(repaired ? 1 : 0);
+            names.forEach(name -> out.number(minLength(name)));
         }
         return out.bytes();
     }
@@ -103,13 +141,16 @@ final class BackupMap {
             int number = in.number();
             Place place = new Place(names[in.number()], in.number(), in.number());
             int blocks = in.number();
-            Set<String> data = new TreeSet<>();
-            for (int left = in.number(); left > 0; left--) {
-                data.add(names[in.number()]);
+            String[] data = new String[in.number()];
+            for (int pack = 0; pack < data.length; pack++) {
+                data[pack] = names[in.number()];
             }
-            map.parts.put(number, new Part(place, data, blocks));
+            map.parts.put(number, new Part(place, List.of(data), blocks));
         }
         map.repaired = in.hasMore() && in.number() == 1;
+        for (int i = 0; i < names.length && in.hasMore(); i++) {
+            map.minLengths.put(names[i], in.number());
+        }
         return map;
     }
 }

@@ -9,18 +9,18 @@ import io.ashlar.common.objects.ObjectStores;
 import io.ashlar.ops.attach.BulkClient;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 
-/** The backups of all volumes in one store. */
+/** The backups of all volumes in one store. Interrupting a thread cancels its call. */
 public final class Backups implements AutoCloseable {
 
     /**
@@ -38,14 +38,38 @@ public final class Backups implements AutoCloseable {
      */
     public record Pruned(List<String> deleted, long bytes) {}
 
+    /** A backup whose root is damaged, so that only its name is known. */
+    public record Unreadable(String volume, String name, String reason) {
+        /** A sentence for the operator. */
+        public String description() {
+            return "backup '%s@%s' is damaged: %s".formatted(volume, name, reason);
+        }
+    }
+
+    /** What a store has; the backups of each volume together, the oldest first. */
+    public record Listing(List<Backup> backups, List<Unreadable> unreadable) {}
+
+    /** Bytes that a restore could not read, and left as zeros. */
+    public record Skipped(long offset, long length) {}
+
     private final ObjectStore objects;
     private final Optional<BackupKey> key;
     private final Compression compression;
+    private final Environment environment;
 
     Backups(ObjectStore objects, Optional<BackupKey> key, Compression compression) {
+        this(objects, key, compression, Environment.system());
+    }
+
+    Backups(
+            ObjectStore objects,
+            Optional<BackupKey> key,
+            Compression compression,
+            Environment environment) {
         this.objects = objects;
         this.key = key;
         this.compression = compression;
+        this.environment = environment;
     }
 
     /**
@@ -84,51 +108,119 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    private VolumeStore store(String volume) {
-        return new VolumeStore(objects, volume, key, compression);
+    /** The same open store, which passes its warnings on instead of logging them. */
+    public Backups warningTo(Consumer<String> warnings) {
+        return new Backups(objects, key, compression, environment.warningTo(warnings));
     }
 
-    /** Those of one volume, or all; the earliest of each volume first. */
+    /**
+     * The same open store for a scheduled job. It takes over a lock of the same job at once, unless
+     * that has a higher epoch. That is safe even if the lock's holder is still running.
+     *
+     * @param job unique across clusters
+     */
+    public Backups forJob(String job, long epoch) {
+        return new Backups(
+                objects,
+                key,
+                compression,
+                environment.with(environment.owner().forJob(job, epoch)));
+    }
+
+    /** The usual name of a backup that is made at this time. */
+    public static String nameAt(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
+    }
+
+    private VolumeStore store(String volume) {
+        return new VolumeStore(objects, volume, key, compression, environment);
+    }
+
+    private VolumeStore storeToChange(String volume) {
+        key.ifPresent(BackupKey::requireSecret);
+        return store(volume);
+    }
+
+    /** The readable backups of one volume, or of all; the oldest of each volume first. */
     public List<Backup> list(Optional<String> volume) {
-        Set<String> volumes = new TreeSet<>();
-        volume.ifPresentOrElse(
-                volumes::add,
-                () ->
-                        objects.list("")
-                                .forEach(entry -> {
-                                    int end = entry.name().indexOf("/backups/");
-                                    if (end > 0) {
-                                        volumes.add(entry.name().substring(0, end));
-                                    }
-                                }));
-        List<Backup> all = new ArrayList<>();
-        for (String each : volumes) {
-            VolumeStore store = store(each);
-            if (store.checkKey()) {
-                all.addAll(store.backups());
-            }
-        }
-        return all;
+        return listing(volume).backups();
+    }
+
+    /** The same, with the backups whose roots are damaged. */
+    public Listing listing(Optional<String> volume) {
+        List<Roots> all =
+                volume.map(List::of).orElseGet(objects::directories).stream()
+                        .filter(name -> volume.isPresent() || VolumeStore.isName(name))
+                        .map(name -> Roots.read(store(name)))
+                        .toList();
+        return new Listing(
+                all.stream().flatMap(roots -> roots.readable().stream()).map(Root::backup).toList(),
+                all.stream().flatMap(roots -> roots.unreadable().stream()).toList());
     }
 
     /** One of a volume, or its newest. */
     public Backup find(String volume, Optional<String> name) {
-        VolumeStore store = store(volume);
-        store.checkKey();
-        return store.backup(name);
+        return new BackupReader(store(volume)).find(name);
     }
 
     /**
-     * Saves a snapshot; sends what changed since the last backup of its volume.
+     * Saves a snapshot. It sends what has changed since the last backup of its volume, and what
+     * that backup lacks. It resumes an interrupted backup, also one of an earlier snapshot.
      *
      * @param cluster that has the snapshot
-     * @param progress hears how far it is, from 0 to 1
+     * @param progress receives values from 0 to 1
      */
     public Backup create(
             ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
-        VolumeStore store = store(source.volume().volume().name());
+        return create(new ClusterSnapshot(cluster, source), name, false, progress);
+    }
+
+    /** The same, but it sends all data and shares none with earlier backups. */
+    public Backup createFull(
+            ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
+        return create(new ClusterSnapshot(cluster, source), name, true, progress);
+    }
+
+    Backup create(BackupSource source, String name, boolean full, DoubleConsumer progress) {
+        VolumeStore store = storeFor(source, name);
+        try (VolumeLock lock = VolumeLock.take(store)) {
+            return new BackupCreation(store, lock, source, name, progress).run(full).backup();
+        }
+    }
+
+    private VolumeStore storeFor(BackupSource source, String name) {
         VolumeStore.checked(name);
-        return new BackupCreation(store, cluster, source, progress).run(name);
+        if (source.encrypted() && key.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "volume '%s' is encrypted, and its backups have to be: add --key FILE"
+                            .formatted(source.volume()));
+        }
+        return storeToChange(source.volume());
+    }
+
+    /**
+     * Saves a snapshot, and repairs the earlier backups of its volume with the blocks that have not
+     * changed since. It knows of missing packs, and of the damage that {@link #verify} has found.
+     * Verify again to learn what is still damaged.
+     *
+     * @return the new backup
+     */
+    public Backup repair(
+            ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
+        return repair(new ClusterSnapshot(cluster, source), name, progress);
+    }
+
+    Backup repair(BackupSource source, String name, DoubleConsumer progress) {
+        VolumeStore store = storeFor(source, name);
+        try (VolumeLock lock = VolumeLock.take(store)) {
+            Root fresh = new BackupCreation(store, lock, source, name, progress).run(false);
+            RootReplacement.run(
+                    store,
+                    lock,
+                    packs -> new Repair(store, source, fresh).run(Roots.read(store), packs));
+            return fresh.backup();
+        }
     }
 
     /**
@@ -137,90 +229,102 @@ public final class Backups implements AutoCloseable {
      * @param zeroed whether nothing was ever written to the volume
      */
     public void restore(Backup backup, BulkClient volume, boolean zeroed, DoubleConsumer progress) {
-        new Restoration(store(backup.volume()), volume, zeroed, progress).run(backup);
-    }
-
-    /** Reads all that the backups consist of. */
-    public List<Checked> verify(List<Backup> backups) {
-        List<Checked> checked = new ArrayList<>();
-        for (String volume : backups.stream().map(Backup::volume).distinct().toList()) {
-            Verification verification = new Verification(store(volume));
-            backups.stream()
-                    .filter(backup -> backup.volume().equals(volume))
-                    .forEach(backup -> checked.add(new Checked(backup, verification.run(backup))));
+        if (!zeroed) {
+            store(backup.volume()).map(backup); // a backup without a map leaves the volume alone
+            volume.zero(0, volume.bytes());
         }
-        return checked;
+        restoreTo(backup, RestoreTarget.of(volume), false, progress);
     }
 
     /**
-     * Deletes all but the newest backups of a volume, and every pack that no backup needs. What is
-     * needed of packs that are mostly dead is moved to new ones.
+     * Writes a backup to a target that reads as zeros, and flushes it.
+     *
+     * @param skipUnreadable whether to continue after damage
+     * @return the ranges that were skipped, in order
      */
+    public List<Skipped> restoreTo(
+            Backup backup, RestoreTarget target, boolean skipUnreadable, DoubleConsumer progress) {
+        return new BackupReader(store(backup.volume()))
+                .restore(backup, target, skipUnreadable, progress);
+    }
+
+    /**
+     * Reads everything that the backups consist of. It records damage in the store if it can, so
+     * that later backups do not build on it. Backups that are deleted meanwhile are left out.
+     */
+    public List<Checked> verify(List<Backup> backups) {
+        return backups.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                Backup::volume, LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .flatMap(volume ->
+                        new BackupReader(store(volume.getKey())).verify(volume.getValue()).stream())
+                .toList();
+    }
+
+    /** Keeps the newest so many backups of each volume that has had this name. */
     public Pruned prune(String volume, int keep) {
-        VolumeStore store = store(volume);
-        if (!store.checkKey()) {
+        return prune(volume, new Retention(keep, 0, 0, 0, 0), Optional.empty(), false);
+    }
+
+    /**
+     * Deletes the backups that have expired, and the packs that nothing needs. Each volume that has
+     * had this name counts on its own.
+     *
+     * @param cluster the id of the cluster whose backups are meant; needed if there are several
+     * @param dryRun only reports what would be deleted
+     * @throws StorageException {@code WRONG_CLUSTER} if it is unclear whose backups are meant
+     */
+    public Pruned prune(
+            String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
+        VolumeStore store = dryRun ? store(volume) : storeToChange(volume);
+        return new Pruning(store)
+                .prune(retention, roots -> roots.ofCluster(cluster, store::warn), dryRun);
+    }
+
+    /** The same for the backups of the very volume of which {@code made} is one. */
+    public Pruned pruneAfter(Backup made, Retention retention) {
+        return new Pruning(storeToChange(made.volume()))
+                .prune(retention, roots -> roots.of(Root.identity(made)), false);
+    }
+
+    /** Deletes one backup, even a damaged one, and the packs that nothing else needs. */
+    public Pruned delete(String volume, String name) {
+        return new Pruning(storeToChange(volume)).delete(VolumeStore.checked(name));
+    }
+
+    /** Deletes what interrupted backups of a volume have sent, so that none can be resumed. */
+    public Pruned deleteUnfinished(String volume) {
+        return new Pruning(storeToChange(volume)).deleteUnfinished();
+    }
+
+    /**
+     * Checks that the store is not another cluster's.
+     *
+     * @throws StorageException {@code WRONG_CLUSTER} if it has backups under this volume name, and
+     *     all of them are of other clusters
+     */
+    public void requireOwnCluster(ClusterId cluster, String volume) {
+        Set<String> clusters = Roots.read(store(volume)).clusters();
+        if (!clusters.isEmpty() && !clusters.contains(cluster.toString())) {
             throw new StorageException(
-                    ErrorCode.NOT_FOUND, "there is no backup of volume '" + volume + "'");
-        }
-        try (VolumeLock lock = VolumeLock.take(store)) {
-            List<Backup> all = store.backups();
-            List<Backup> old = all.subList(0, Math.max(0, all.size() - keep));
-            List<Backup> kept = all.subList(old.size(), all.size());
-            lock.check();
-            old.forEach(store::delete);
-            long bytes = deleteDead(store, kept); // first: moving takes room, and may find none
-            Map<String, Long> sizes = new HashMap<>();
-            objects.list(store.packs()).forEach(pack -> sizes.put(pack.name(), pack.bytes()));
-            long stored = sizes.values().stream().mapToLong(Long::longValue).sum();
-            if (Repacking.pays(kept, stored)) {
-                bytes -= repack(store, lock, kept, sizes);
-                Set<String> names = kept.stream().map(Backup::name).collect(Collectors.toSet());
-                bytes +=
-                        deleteDead(
-                                store,
-                                store.backups().stream()
-                                        .filter(backup -> names.contains(backup.name()))
-                                        .toList());
-            }
-            return new Pruned(old.stream().map(Backup::name).toList(), bytes);
+                    ErrorCode.WRONG_CLUSTER,
+                    "the backups of '%s' in this store are of another cluster (%s): choose another store, or make the first backup with 'ashlar backup create'"
+                            .formatted(volume, String.join(", ", clusters)));
         }
     }
 
-    /** Deletes the packs that none of these needs; how many bytes they had. */
-    private long deleteDead(VolumeStore store, List<Backup> kept) {
-        Set<String> needed = needed(store, kept);
-        long bytes = 0;
-        for (ObjectStore.Entry pack : objects.list(store.packs())) {
-            if (!needed.contains(pack.name())) {
-                objects.delete(pack.name());
-                bytes += pack.bytes();
-            }
-        }
-        return bytes;
+    /** Stores an export of a cluster's mapping tables, and keeps the newest five. */
+    public void saveTables(ClusterId cluster, byte[] export) {
+        key.ifPresent(BackupKey::requireSecret);
+        new TableExports(objects, key, compression).save(cluster, export);
     }
 
-    private static Set<String> needed(VolumeStore store, List<Backup> backups) {
-        Set<String> packs = new TreeSet<>();
-        backups.forEach(backup -> packs.addAll(store.packs(backup)));
-        return packs;
-    }
-
-    /** How many bytes were written for it. */
-    private static long repack(
-            VolumeStore store, VolumeLock lock, List<Backup> kept, Map<String, Long> sizes) {
-        try (NewPacks packs = new NewPacks(store)) {
-            List<Backup> moved;
-            try {
-                moved = new Repacking(store, kept, sizes).run(packs);
-                packs.finish();
-                lock.check();
-            } catch (RuntimeException e) { // whatever it is
-                packs.takeBack(e);
-                throw e;
-            }
-            moved.forEach(store::add);
-            return packs.bytes();
-        }
+    /** The newest readable export; {@code cluster} is needed if the store has those of several. */
+    public byte[] tables(Optional<String> cluster) {
+        return new TableExports(objects, key, compression).newest(cluster, environment.warnings());
     }
 
     @Override

@@ -26,9 +26,10 @@ final class BytesIn {
         return at < bytes.length;
     }
 
+    /** Interned: the maps of a large volume repeat the same pack names many times. */
     String text() {
         int length = number();
         at += length;
-        return new String(bytes, at - length, length, StandardCharsets.UTF_8);
+        return new String(bytes, at - length, length, StandardCharsets.UTF_8).intern();
     }
 }

@@ -1,22 +1,30 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.objects.ObjectStore;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +33,13 @@ import java.util.stream.Stream;
  */
 final class DirectoryStore implements ObjectStore {
 
-    private static final String UNFINISHED = ".unfinished-";
+    /** Begins the name of a file that is being written, or that a killed command left. */
+    static final String TEMPORARY = ".unfinished-";
+
+    /** Directories that file servers add, such as {@code .snapshot} and {@code @eaDir}. */
+    private static final Pattern HIDDEN = Pattern.compile("[.@#].*");
+
+    private static final Pattern FULL = Pattern.compile("No space left|quota exceeded");
 
     private final Path root;
 
@@ -43,6 +57,10 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
+    static boolean isTemporary(String file) {
+        return file.startsWith(TEMPORARY);
+    }
+
     private Path file(String name) {
         return root.resolve(name);
     }
@@ -52,7 +70,7 @@ final class DirectoryStore implements ObjectStore {
         try {
             return Files.readAllBytes(file(name));
         } catch (IOException e) {
-            throw failed(name, e);
+            throw unreadable(name, e);
         }
     }
 
@@ -62,19 +80,19 @@ final class DirectoryStore implements ObjectStore {
         try (FileChannel in = FileChannel.open(file(name), StandardOpenOption.READ)) {
             while (bytes.hasRemaining()) {
                 if (in.read(bytes, offset + bytes.position()) < 0) {
-                    throw new StorageException(ErrorCode.CORRUPT, name + " is cut off");
+                    throw new StorageException(ErrorCode.CORRUPT, name + " is truncated");
                 }
             }
             return bytes.array();
         } catch (IOException e) {
-            throw failed(name, e);
+            throw unreadable(name, e);
         }
     }
 
     @Override
     public void write(String name, byte[] bytes) {
         Path file = file(name);
-        Path unfinished = file.resolveSibling(UNFINISHED + UUID.randomUUID());
+        Path unfinished = file.resolveSibling(TEMPORARY + UUID.randomUUID());
         try {
             makeParent(file);
             writeDurably(unfinished, bytes);
@@ -86,7 +104,7 @@ final class DirectoryStore implements ObjectStore {
             }
             DurableFile.syncNames(parent(file));
         } catch (IOException e) {
-            throw failed(name, e);
+            throw failed(e);
         }
     }
 
@@ -100,7 +118,7 @@ final class DirectoryStore implements ObjectStore {
         } catch (FileAlreadyExistsException e) {
             return false;
         } catch (IOException e) {
-            throw failed(name, e);
+            throw failed(e);
         }
     }
 
@@ -109,12 +127,21 @@ final class DirectoryStore implements ObjectStore {
         return parent == null ? root : parent;
     }
 
-    /** But not the root: if that is gone, so is the store. */
+    /** Creates the directories below the root, durably. If the root is gone, so is the store. */
     private void makeParent(Path file) throws IOException {
-        if (!Files.isDirectory(root)) {
-            throw new NoSuchFileException(root.toString());
+        Path directory = parent(file);
+        if (directory.equals(root) || Files.isDirectory(directory)) {
+            return;
         }
-        Files.createDirectories(parent(file));
+        makeParent(directory);
+        try {
+            Files.createDirectory(directory);
+        } catch (FileAlreadyExistsException e) {
+            if (!Files.isDirectory(directory)) {
+                throw new NotDirectoryException(directory.toString());
+            }
+        }
+        DurableFile.syncNames(parent(directory));
     }
 
     /** Makes a file; none stays if that fails, for example because the disk is full. */
@@ -134,45 +161,127 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
+    /** Only "no such file" means that there is nothing: any other error fails the listing. */
     @Override
     public List<Entry> list(String prefix) {
-        Path from = file(prefix.substring(0, prefix.lastIndexOf('/') + 1));
-        if (!Files.isDirectory(from)) {
-            return List.of();
-        }
+        int slash = prefix.lastIndexOf('/') + 1;
         List<Entry> entries = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String name = root.relativize(file).toString();
-                if (name.startsWith(prefix) && !name.contains(UNFINISHED)) {
-                    entries.add(
-                            new Entry(
-                                    name,
-                                    Files.size(file),
-                                    Files.getLastModifiedTime(file).toInstant()));
-                }
-            }
+        try {
+            collect(prefix.substring(0, slash), prefix.substring(slash), entries);
         } catch (IOException e) {
-            throw failed(prefix, e);
+            throw failed(e);
         }
         entries.sort(Comparator.comparing(Entry::name));
         return entries;
     }
 
-    @Override
-    public void delete(String name) {
-        try {
-            Files.deleteIfExists(file(name));
-        } catch (IOException e) {
-            throw failed(name, e);
+    private void collect(String directory, String prefix, List<Entry> entries) throws IOException {
+        for (String child : children(directory)) {
+            String name = directory + child;
+            Optional<BasicFileAttributes> found =
+                    child.startsWith(prefix) ? attributes(name) : Optional.empty();
+            if (found.isPresent() && found.get().isRegularFile()) {
+                entries.add(
+                        new Entry(
+                                name,
+                                found.get().size(),
+                                found.get().lastModifiedTime().toInstant()));
+            } else if (found.isPresent()
+                    && found.get().isDirectory()
+                    && !HIDDEN.matcher(child).matches()
+                    && !Files.isSymbolicLink(file(name))) {
+                collect(name + "/", "", entries);
+            }
         }
     }
 
-    private StorageException failed(String name, IOException why) {
-        return why instanceof NoSuchFileException && Files.isDirectory(root)
-                ? new StorageException(ErrorCode.NOT_FOUND, root + " has no " + name, why)
-                : new StorageException(
-                        ErrorCode.UNAVAILABLE, "the store " + root + " fails: " + why, why);
+    private List<String> children(String directory) throws IOException {
+        try (Stream<Path> children = Files.list(file(directory))) {
+            return children.map(child -> String.valueOf(child.getFileName())).toList();
+        } catch (NoSuchFileException | NotDirectoryException e) {
+            requireRoot();
+            return List.of();
+        } catch (UncheckedIOException e) {
+            throw new IOException(Reason.of(e), e);
+        }
+    }
+
+    /** Follows symbolic links; empty if the file was deleted since it was listed. */
+    private Optional<BasicFileAttributes> attributes(String name) throws IOException {
+        try {
+            return Optional.of(Files.readAttributes(file(name), BasicFileAttributes.class));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void requireRoot() throws IOException {
+        if (!Files.readAttributes(root, BasicFileAttributes.class).isDirectory()) {
+            throw new NotDirectoryException(root.toString());
+        }
+    }
+
+    @Override
+    public List<String> directories() {
+        try {
+            List<String> directories = new ArrayList<>();
+            for (String child : children("")) {
+                if (!HIDDEN.matcher(child).matches()
+                        && attributes(child).filter(BasicFileAttributes::isDirectory).isPresent()) {
+                    directories.add(child);
+                }
+            }
+            return directories.stream().sorted().toList();
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Durable when it returns: a root must not come back after its packs are gone. */
+    @Override
+    public void delete(String name) {
+        deleteAll(List.of(name));
+    }
+
+    @Override
+    public void deleteAll(List<String> names) {
+        try {
+            Set<Path> changed = new HashSet<>();
+            for (String name : names) {
+                if (Files.deleteIfExists(file(name))) {
+                    changed.add(parent(file(name)));
+                }
+            }
+            for (Path directory : changed) {
+                DurableFile.syncNames(directory);
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** An I/O error counts as damage of one file only while the store's directory can be listed. */
+    private StorageException unreadable(String name, IOException why) {
+        try {
+            children("");
+        } catch (IOException e) {
+            return failed(why);
+        }
+        if (why instanceof NoSuchFileException) {
+            return new StorageException(ErrorCode.NOT_FOUND, root + " has no " + name, why);
+        }
+        return Reason.of(why).contains("Input/output error")
+                ? new StorageException(
+                        ErrorCode.IO, "%s cannot be read: %s".formatted(name, Reason.of(why)), why)
+                : failed(why);
+    }
+
+    private StorageException failed(IOException why) {
+        String reason = Reason.of(why);
+        return new StorageException(
+                FULL.matcher(reason).find() ? ErrorCode.NO_SPACE : ErrorCode.UNAVAILABLE,
+                "the store " + root + " fails: " + reason,
+                why);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.ashlar.ops.backup;
 
+import io.ashlar.common.block.Blocks;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,8 @@ final class Leaf {
 
     /** 128 MiB. */
     static final int BLOCKS = 32768;
+
+    static final long BYTES = (long) BLOCKS * Blocks.SIZE;
 
     /**
      * Neighbouring blocks whose data are neighbours in a chunk.
@@ -57,6 +61,28 @@ final class Leaf {
             pieces.put(before.getKey(), before.getValue().first(kept));
             pieces.put(at, before.getValue().from(kept));
         }
+    }
+
+    /** Takes the selected blocks from another map of the same part. */
+    void copy(Leaf other, BitSet blocks) {
+        for (Span span : Span.of(blocks)) {
+            int end = span.first() + span.count();
+            other.cut(span.first());
+            other.cut(end);
+            clear(span.first(), span.count());
+            pieces.putAll(other.pieces.subMap(span.first(), end));
+        }
+    }
+
+    /** The blocks whose data is in one of these packs. */
+    BitSet blocksIn(Set<String> packs) {
+        BitSet blocks = new BitSet();
+        pieces.forEach((first, piece) -> {
+            if (packs.contains(piece.chunk.pack())) {
+                blocks.set(first, first + piece.count);
+            }
+        });
+        return blocks;
     }
 
     Map<Integer, Piece> pieces() {

@@ -2,80 +2,142 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import java.util.HashMap;
+import io.ashlar.common.objects.ObjectStore;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The packs that a command adds to a store: those with data, and those with maps. One thread. */
 final class NewPacks implements AutoCloseable {
+    private static final int UPLOADS = 16;
+
+    /** The uploads in flight may hold the memory of so many full packs, and a little more. */
+    private static final double FULL_PACKS = 3.5;
+
+    private static final Pattern ID = Pattern.compile("[0-9a-f]+-[0-9a-f]{8}(-\\d+)?");
 
     private final VolumeStore store;
+    private final String id;
+    private final Ahead<Integer> uploads;
     private final PackWriter data;
     private final PackWriter maps;
+    private long bytes;
 
     NewPacks(VolumeStore store) {
         this.store = store;
-        String id =
+        this.id =
                 "%x-%08x"
                         .formatted(
-                                System.currentTimeMillis(), ThreadLocalRandom.current().nextInt());
-        this.data = new PackWriter(store, id + "-data");
-        this.maps = new PackWriter(store, id + "-maps");
+                                System.currentTimeMillis(),
+                                (int) UUID.randomUUID().getLeastSignificantBits());
+        this.uploads =
+                store.ahead(
+                        UPLOADS,
+                        (long) (FULL_PACKS * store.environment().packBytes()),
+                        size -> bytes += size);
+        this.data = new PackWriter(store, id + "-data", uploads);
+        this.maps = new PackWriter(store, id + "-maps", uploads);
     }
 
-    /** Adds blocks that {@link PackForm#compress} has made small. */
+    /** Begins the names of this command's packs, checkpoints and pending roots. */
+    String id() {
+        return id;
+    }
+
+    /** The objects in a directory whose names begin with the {@link #id} of any command. */
+    static List<String> listByCommands(VolumeStore store, String directory) {
+        return store.objects().list(directory).stream()
+                .map(ObjectStore.Entry::name)
+                .filter(name -> ID.matcher(name.substring(directory.length())).matches())
+                .toList();
+    }
+
+    /** Adds blocks that {@link PackForm#compress} has compressed. */
     Place data(byte[] compressed) {
         return data.add(compressed);
+    }
+
+    /** Whether the last call of {@link #data} filled a pack. */
+    boolean isAtPackBoundary() {
+        return data.isEmpty();
     }
 
     /** Adds the map of a part. */
     BackupMap.Part leaf(Leaf leaf) {
         Place place = maps.add(store.form().compress(leaf.bytes()));
-        return new BackupMap.Part(place, leaf.packs(), (int) leaf.blocks());
+        return new BackupMap.Part(place, List.copyOf(leaf.packs()), (int) leaf.blocks());
+    }
+
+    /** Stores the map of a part in {@code map}, or removes the part if it has no data. */
+    void put(BackupMap map, int part, Leaf leaf) {
+        if (leaf.isEmpty()) {
+            map.parts().remove(part);
+        } else {
+            map.parts().put(part, leaf(leaf));
+        }
     }
 
     Place map(BackupMap map) {
+        map.addMinLengths(data.lengths());
+        map.addMinLengths(maps.lengths());
         return maps.add(store.form().compress(map.bytes()));
     }
 
     /** How many bytes were stored. */
     long bytes() {
-        return data.bytes() + maps.bytes();
+        return bytes;
     }
 
     /**
-     * Sends the last ones, and waits until all are stored. A store that was away for a moment may
-     * be another one now.
+     * Starts the upload of all frames, and runs an action on another thread once they are stored.
      */
+    void whenStored(Runnable action) {
+        data.flush();
+        maps.flush();
+        uploads.addAfterEarlier(() -> {
+            action.run();
+            return 0;
+        });
+    }
+
+    /** Uploads all frames, and waits until they are stored. */
     void finish() {
-        data.finish();
-        maps.finish();
-        Map<String, Long> there = new HashMap<>();
+        data.flush();
+        maps.flush();
+        uploads.finish();
+    }
+
+    /** Checks that the store lists every pack that it has acknowledged, with its full length. */
+    void requireStored() {
+        Map<String, Integer> missing = new TreeMap<>(data.lengths());
+        missing.putAll(maps.lengths());
         store.objects()
-                .list(store.packs())
-                .forEach(entry -> there.put(entry.name(), entry.bytes()));
-        for (PackWriter packs : List.of(data, maps)) {
-            packs.sent()
-                    .forEach((name, size) -> {
-                        if (there.getOrDefault(name, -1L) != (long) size) {
-                            throw new StorageException(
-                                    ErrorCode.UNAVAILABLE,
-                                    "the store lost " + name + ", which it had taken");
-                        }
-                    });
+                .list(store.packs() + id)
+                .forEach(entry -> missing.remove(entry.name(), (int) entry.bytes()));
+        if (!missing.isEmpty()) {
+            throw lost(missing.keySet());
         }
     }
 
-    /** Deletes what it has sent, for this reason: nothing half-made stays. */
-    void takeBack(RuntimeException why) {
-        data.takeBack().forEach(why::addSuppressed);
-        maps.takeBack().forEach(why::addSuppressed);
+    static StorageException lost(Set<String> packs) {
+        return new StorageException(
+                ErrorCode.UNAVAILABLE,
+                "the store has lost or damaged %s while this command ran: try again"
+                        .formatted(packs.iterator().next()));
+    }
+
+    /** Cancels the uploads, and returns the names of all packs that may have been stored. */
+    List<String> cancel() {
+        uploads.close();
+        return Stream.of(data, maps).flatMap(packs -> packs.lengths().keySet().stream()).toList();
     }
 
     @Override
     public void close() {
-        data.close();
-        maps.close();
+        uploads.close();
     }
 }

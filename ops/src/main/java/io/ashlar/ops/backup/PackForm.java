@@ -47,7 +47,31 @@ final class PackForm {
         return ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).put(salt).array();
     }
 
-    /** What is stored of a frame but for its seal; the part that takes long. */
+    /** An object that consists of one frame. */
+    byte[] sealObject(String name, byte[] raw) {
+        byte[] header = header();
+        byte[] frame = seal(header, name, HEADER_BYTES, compress(raw));
+        return ByteBuffer.allocate(header.length + frame.length).put(header).put(frame).array();
+    }
+
+    /**
+     * The content of what {@link #sealObject} returned.
+     *
+     * @throws StorageException {@code CORRUPT} if it is damaged
+     */
+    byte[] openObject(String name, byte[] object) {
+        if (object.length < HEADER_BYTES) {
+            throw new StorageException(ErrorCode.CORRUPT, name + " is truncated");
+        }
+        byte[] frame = Arrays.copyOfRange(object, HEADER_BYTES, object.length);
+        return open(object, new Place(name, HEADER_BYTES, frame.length), frame);
+    }
+
+    static boolean hasMagic(byte[] object) {
+        return object.length >= Long.BYTES && ByteBuffer.wrap(object).getLong() == MAGIC;
+    }
+
+    /** Compresses a frame. This takes longer than {@link #seal}, and needs no place in a pack. */
     byte[] compress(byte[] raw) {
         byte[] small = compression.compress(raw);
         return ByteBuffer.allocate(4 + small.length).putInt(raw.length).put(small).array();
@@ -87,7 +111,7 @@ final class PackForm {
     }
 
     private byte[] unseal(byte[] header, Place place, byte[] sealed) {
-        if (ByteBuffer.wrap(header).getLong() != MAGIC) {
+        if (!hasMagic(header)) {
             throw damaged(place);
         }
         if (key.isEmpty()) {

@@ -1,105 +1,70 @@
 package io.ashlar.ops.backup;
 
-import io.ashlar.common.error.StorageException;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Collects frames in packs, and sends each pack when it is full. What it sent can be taken back.
- * One thread.
- */
-final class PackWriter implements AutoCloseable {
-
-    private static final int FULL_BYTES = 32 << 20;
-
-    /** Packs that are being sent. */
-    private static final int UNDER_WAY = 3;
-
+/** Collects frames in packs, and starts the upload of each pack when it is full. One thread. */
+final class PackWriter {
     private final VolumeStore store;
     private final String prefix;
-    private final Ahead<Integer> sending;
-    private final Map<String, Integer> sent = new HashMap<>();
-    private ByteArrayOutputStream pack = new ByteArrayOutputStream();
-    private byte[] header = {};
+    private final Ahead<Integer> uploads;
+    private final Map<String, Integer> lengths = new HashMap<>();
+    private final List<byte[]> pending = new ArrayList<>();
     private String name = "";
-    private long bytes;
+    private int length;
 
-    /**
-     * A writer.
-     *
-     * @param prefix with which the names of its packs begin, and no others
-     */
-    PackWriter(VolumeStore store, String prefix) {
+    /** {@code prefix} begins the names of its packs, and of no others. */
+    PackWriter(VolumeStore store, String prefix, Ahead<Integer> uploads) {
         this.store = store;
         this.prefix = prefix;
-        this.sending = new Ahead<>(UNDER_WAY, size -> bytes += size);
+        this.uploads = uploads;
     }
 
-    /** Adds what {@link PackForm#compress} made. */
+    /** Adds what {@link PackForm#compress} returned. */
     Place add(byte[] compressed) {
-        if (pack.size() == 0) {
-            name = store.packs() + prefix + "-" + sent.size();
-            header = store.form().header();
-            pack.writeBytes(header);
+        if (isEmpty()) {
+            name = store.packs() + prefix + "-" + lengths.size();
+            pending.add(store.form().header());
+            length = PackForm.HEADER_BYTES;
         }
-        int offset = pack.size();
-        byte[] sealed = store.form().seal(header, name, offset, compressed);
-        pack.writeBytes(sealed);
-        Place place = new Place(name, offset, sealed.length);
-        if (pack.size() >= FULL_BYTES) {
-            send();
+        byte[] sealed = store.form().seal(pending.getFirst(), name, length, compressed);
+        Place place = new Place(name, length, sealed.length);
+        pending.add(sealed);
+        length += sealed.length;
+        lengths.put(name, length);
+        if (length >= store.environment().packBytes()) {
+            flush();
         }
         return place;
     }
 
-    private void send() {
+    /** Whether the upload of every frame has been started. */
+    boolean isEmpty() {
+        return pending.isEmpty();
+    }
+
+    /** Starts the upload of the current pack, even if it is not full. */
+    void flush() {
+        if (isEmpty()) {
+            return;
+        }
         String object = name;
-        byte[] whole = pack.toByteArray();
-        sent.put(object, whole.length);
-        pack = new ByteArrayOutputStream();
-        sending.add(() -> {
-            store.objects().write(object, whole);
-            return whole.length;
-        });
+        ByteBuffer pack = ByteBuffer.allocate(length);
+        pending.forEach(pack::put);
+        pending.clear();
+        uploads.add(
+                length,
+                () -> {
+                    store.objects().write(object, pack.array());
+                    return pack.capacity();
+                });
     }
 
-    /** Sends the last pack, and waits until all are stored. */
-    void finish() {
-        if (pack.size() > 0) {
-            send();
-        }
-        sending.finish();
-    }
-
-    /** How many bytes were stored. */
-    long bytes() {
-        return bytes;
-    }
-
-    /** The sizes of all packs by their names. */
-    Map<String, Integer> sent() {
-        return sent;
-    }
-
-    /** Deletes what it has sent, as far as the store lets it; else a pruning does. */
-    List<StorageException> takeBack() {
-        sending.close();
-        List<StorageException> failures = new ArrayList<>();
-        for (String object : sent.keySet()) {
-            try {
-                store.objects().delete(object);
-            } catch (StorageException e) {
-                failures.add(e);
-            }
-        }
-        return failures;
-    }
-
-    @Override
-    public void close() {
-        sending.close();
+    /** The length of each pack so far, by object name. */
+    Map<String, Integer> lengths() {
+        return lengths;
     }
 }

@@ -1,187 +1,177 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.StorageException;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
- * Moves what backups need out of packs that consist mostly of what none needs any more: 1. the
- * blocks, to new packs; 2. the maps that name them. The caller replaces the roots of the backups,
- * one after the other; until then a backup has the old packs. One thread, which has many at work.
- *
- * <p>A chunk belongs to one part of the volume, so each part is looked at with all its versions,
- * and then forgotten.
+ * Moves live blocks out of packs that are more than half dead: first the blocks, then the maps that
+ * name them. The caller replaces the backups' roots. One thread, which reads on many.
  */
 final class Repacking {
+    private static final int IN_FLIGHT = 32;
 
-    private static final int UNDER_WAY = 32;
+    /** Bounds the memory for rewritten leaves to about 50 MB; the next pruning moves the rest. */
+    private static final long MAX_MOVED_BYTES = 50_000_000;
+
+    private static final int BYTES_PER_LEAF = 200;
 
     private final VolumeStore store;
     private final List<Backup> backups;
-    private final List<BackupMap> maps;
+    private final LeafVersions versions;
     private final Map<String, Long> sizes;
 
-    /** The versions of each part that backups have. */
-    private final Map<Integer, Map<Place, BackupMap.Part>> parts = new TreeMap<>();
-
-    /** Bytes of each pack that are needed. */
-    private final Map<String, Long> needed = new HashMap<>();
-
-    /**
-     * Some versions of one part.
-     *
-     * @param leaves by where they lie
-     * @param live which blocks of each chunk they need, a bit each: a chunk has 64 at most
-     */
-    private record Versions(Map<Place, Leaf> leaves, Map<Place, Long> live) {
-
-        static Versions read(VolumeStore store, Collection<Place> places) {
-            Map<Place, Leaf> leaves = new LinkedHashMap<>();
-            Map<Place, Long> live = new LinkedHashMap<>();
-            for (Place place : places) {
-                Leaf leaf = store.leaf(place);
-                leaves.put(place, leaf);
-                for (Leaf.Piece piece : leaf.pieces().values()) {
-                    live.merge(piece.chunk(), bits(piece), (a, b) -> a | b);
-                }
-            }
-            return new Versions(leaves, live);
-        }
-
-        private static long bits(Leaf.Piece piece) {
-            return (-1L >>> (Long.SIZE - piece.count())) << piece.index();
-        }
-    }
-
-    /**
-     * Of backups of one volume.
-     *
-     * @param sizes of the packs in the store
-     */
+    /** {@code sizes} are those of the packs that may be replaced. */
     Repacking(VolumeStore store, List<Backup> backups, Map<String, Long> sizes) {
         this.store = store;
         this.backups = backups;
-        this.maps = backups.stream().map(store::map).toList();
+        this.versions = new LeafVersions(store, backups, LeafVersions.MAX_VERSIONS);
         this.sizes = sizes;
-        for (BackupMap map : maps) {
-            map.parts()
-                    .forEach((number, part) ->
-                            parts.computeIfAbsent(number, _ -> new LinkedHashMap<>())
-                                    .put(part.place(), part));
-        }
     }
 
     /**
-     * Whether more than half of what is stored must be dead: at most the data of the first backup
-     * is needed, and what was sent for the later ones. Costs no look at the maps of parts.
+     * Whether more than half of what is stored is probably dead: about the data of the first backup
+     * is needed, and what was sent for the later ones. This reads no map.
      */
     static boolean pays(List<Backup> backups, long stored) {
-        long most = backups.stream().skip(1).mapToLong(Backup::sent).sum();
-        return !backups.isEmpty() && stored > 2 * (backups.getFirst().data() + most);
+        long later = backups.stream().skip(1).mapToLong(Backup::sent).sum();
+        return !backups.isEmpty() && stored > 2 * (backups.getFirst().data() + later);
     }
 
-    /**
-     * Moves what has to be moved.
-     *
-     * @param packs takes it
-     * @return the backups that have new roots, with them
-     */
-    List<Backup> run(NewPacks packs) {
+    /** Returns the place of the new map of each backup that has one. */
+    Map<Backup, Place> run(NewPacks packs) {
         Set<String> old = mostlyDead();
-        Map<Place, BackupMap.Part> moved = new HashMap<>();
-        try (Ahead<Versions> reading =
-                new Ahead<>(UNDER_WAY, versions -> move(versions, old, packs, moved))) {
-            for (Map<Place, BackupMap.Part> versions : parts.values()) {
-                if (versions.values().stream().anyMatch(part -> isIn(old, part))) {
-                    reading.add(() -> Versions.read(store, versions.keySet()));
-                }
-            }
-            reading.finish();
-        }
-        List<Backup> changed = new ArrayList<>();
-        for (int i = 0; i < backups.size(); i++) {
-            boolean any = old.contains(backups.get(i).map().pack());
-            for (Map.Entry<Integer, BackupMap.Part> part : maps.get(i).parts().entrySet()) {
-                Optional<BackupMap.Part> next =
-                        Optional.ofNullable(moved.get(part.getValue().place()));
-                next.ifPresent(part::setValue);
-                any |= next.isPresent();
-            }
-            if (any) {
-                changed.add(backups.get(i).at(packs.map(maps.get(i))));
+        Move move = new Move(old, packs);
+        versions.visit(part -> part.uses(old), move);
+        Map<Backup, Place> maps = new HashMap<>();
+        for (Backup backup : backups) {
+            BackupMap map = store.map(backup);
+            if (old.contains(backup.map().pack())
+                    || map.parts().values().stream()
+                            .anyMatch(part -> move.moved.containsKey(part.place()))) {
+                map.parts().replaceAll((_, part) -> move.moved.getOrDefault(part.place(), part));
+                maps.put(backup, packs.map(map));
             }
         }
-        return changed;
-    }
-
-    private static boolean isIn(Set<String> packs, BackupMap.Part part) {
-        return packs.contains(part.place().pack())
-                || part.data().stream().anyMatch(packs::contains);
+        return maps;
     }
 
     private Set<String> mostlyDead() {
-        backups.forEach(backup -> need(backup.map(), 1, 1));
-        try (Ahead<Versions> reading = new Ahead<>(UNDER_WAY, this::count)) {
-            parts.values()
-                    .forEach(
-                            versions -> reading.add(() -> Versions.read(store, versions.keySet())));
-            reading.finish();
+        Count count = new Count();
+        backups.forEach(backup -> count.need(backup.map(), 1, 1));
+        versions.visit(_ -> true, count);
+        return sizes.entrySet().stream()
+                .filter(pack -> 2 * count.needed.getOrDefault(pack.getKey(), 0L) < pack.getValue())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /** Finds the live blocks of each chunk of a part, one bit each: a chunk has at most 64. */
+    private abstract static class LiveBlocks implements LeafVersions.Visitor {
+        private final List<Place> leaves = new ArrayList<>();
+        private final Map<Place, Long> live = new LinkedHashMap<>();
+
+        /** Returns whether to continue. */
+        abstract boolean part(List<Place> leaves, Map<Place, Long> live);
+
+        @Override
+        public void leaf(Place place, Leaf leaf, BitSet backups) {
+            leaves.add(place);
+            for (Leaf.Piece piece : leaf.pieces().values()) {
+                live.merge(
+                        piece.chunk(),
+                        (-1L >>> (Long.SIZE - piece.count())) << piece.index(),
+                        (a, b) -> a | b);
+            }
         }
-        Set<String> packs = new TreeSet<>();
-        needed.forEach((pack, bytes) -> {
-            if (2 * bytes < sizes.getOrDefault(pack, 0L)) {
-                packs.add(pack);
-            }
-        });
-        return packs;
+
+        @Override
+        public void unreadable(BitSet backups, StorageException cause) {
+            throw cause;
+        }
+
+        @Override
+        public boolean endOfPart() {
+            boolean more = part(leaves, live);
+            leaves.clear();
+            live.clear();
+            return more;
+        }
     }
 
-    /** A chunk has at least as many blocks as the last one that is needed tells. */
-    private void count(Versions versions) {
-        versions.leaves.keySet().forEach(place -> need(place, 1, 1));
-        versions.live.forEach((chunk, live) ->
-                need(chunk, Long.bitCount(live), Long.SIZE - Long.numberOfLeadingZeros(live)));
+    /** Estimates the live bytes of each pack. */
+    private static final class Count extends LiveBlocks {
+        private final Map<String, Long> needed = new HashMap<>();
+
+        /** The last live block of a chunk tells how many blocks the chunk has at least. */
+        @Override
+        boolean part(List<Place> leaves, Map<Place, Long> live) {
+            leaves.forEach(place -> need(place, 1, 1));
+            live.forEach((chunk, bits) ->
+                    need(chunk, Long.bitCount(bits), Long.SIZE - Long.numberOfLeadingZeros(bits)));
+            return true;
+        }
+
+        void need(Place place, int liveBlocks, int blocks) {
+            needed.merge(place.pack(), (long) place.length() * liveBlocks / blocks, Long::sum);
+        }
     }
 
-    private void need(Place place, int part, int of) {
-        needed.merge(place.pack(), (long) place.length() * part / of, Long::sum);
+    private final class Move extends LiveBlocks {
+        private final Set<String> old;
+        private final NewPacks packs;
+        private final Map<Place, BackupMap.Part> moved = new HashMap<>();
+        private long heapBytes;
+
+        Move(Set<String> old, NewPacks packs) {
+            this.old = old;
+            this.packs = packs;
+        }
+
+        @Override
+        boolean part(List<Place> leaves, Map<Place, Long> live) {
+            Map<Place, Place> chunks = new HashMap<>();
+            try (Ahead<Runnable> copying = store.ahead(IN_FLIGHT, Runnable::run)) {
+                live.forEach((chunk, bits) -> {
+                    if (old.contains(chunk.pack())) {
+                        copying.add(() -> {
+                            byte[] compressed = compact(chunk, bits);
+                            return () -> chunks.put(chunk, packs.data(compressed));
+                        });
+                    }
+                });
+                copying.finish();
+            }
+            for (Place place : leaves) {
+                BackupMap.Part part = packs.leaf(redirect(store.leaf(place), chunks, live));
+                moved.put(place, part);
+                heapBytes += BYTES_PER_LEAF + (long) Integer.BYTES * part.data().size();
+            }
+            return heapBytes < MAX_MOVED_BYTES;
+        }
     }
 
-    private void move(
-            Versions versions, Set<String> old, NewPacks packs, Map<Place, BackupMap.Part> moved) {
-        Map<Place, Place> chunks = new HashMap<>();
-        versions.live.forEach((chunk, live) -> {
-            if (old.contains(chunk.pack())) {
-                chunks.put(chunk, packs.data(compact(chunk, live)));
-            }
-        });
-        versions.leaves.forEach((place, leaf) -> {
-            boolean any = old.contains(place.pack());
-            for (Map.Entry<Integer, Leaf.Piece> entry : leaf.pieces().entrySet()) {
-                Leaf.Piece piece = entry.getValue();
-                Place next = chunks.get(piece.chunk());
-                if (next != null) {
-                    long live = versions.live.getOrDefault(piece.chunk(), 0L);
-                    int index = Long.bitCount(live & ((1L << piece.index()) - 1));
-                    entry.setValue(new Leaf.Piece(piece.count(), next, index));
-                    any = true;
-                }
-            }
-            if (any) {
-                moved.put(place, packs.leaf(leaf));
-            }
-        });
+    private static Leaf redirect(Leaf leaf, Map<Place, Place> chunks, Map<Place, Long> live) {
+        leaf.pieces()
+                .replaceAll((_, piece) -> {
+                    Place next = chunks.get(piece.chunk());
+                    long liveBefore =
+                            live.getOrDefault(piece.chunk(), 0L) & ((1L << piece.index()) - 1);
+                    return next == null
+                            ? piece
+                            : new Leaf.Piece(piece.count(), next, Long.bitCount(liveBefore));
+                });
+        return leaf;
     }
 
-    /** The needed blocks of a chunk, one behind the other. */
+    /** The live blocks of a chunk, without gaps. */
     private byte[] compact(Place chunk, long live) {
         byte[] all = store.frame(chunk);
         byte[] kept = new byte[Long.bitCount(live) * Blocks.SIZE];

@@ -1,64 +1,112 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.common.error.StorageException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 
-/** Writes a backup to a volume. One thread, which has many at work. */
+/** Writes a backup to a target. One thread, which reads and writes on many. */
 final class Restoration {
-
-    private static final int UNDER_WAY = 32;
+    private static final int LEAVES_IN_FLIGHT = 8;
 
     private final VolumeStore store;
-    private final BulkClient volume;
-    private final boolean zeroed;
+    private final Backup backup;
+    private final RestoreTarget target;
+    private final boolean skipUnreadable;
     private final DoubleConsumer progress;
 
-    /**
-     * To a volume that is large enough.
-     *
-     * @param zeroed whether the volume is new: else it gets zeros where the backup has them
-     */
-    Restoration(VolumeStore store, BulkClient volume, boolean zeroed, DoubleConsumer progress) {
+    /** The end of each skipped range, by its start, in bytes. */
+    private final TreeMap<Long, Long> skipped = new TreeMap<>();
+
+    Restoration(
+            VolumeStore store,
+            Backup backup,
+            RestoreTarget target,
+            boolean skipUnreadable,
+            DoubleConsumer progress) {
         this.store = store;
-        this.volume = volume;
-        this.zeroed = zeroed;
+        this.backup = backup;
+        this.target = target;
+        this.skipUnreadable = skipUnreadable;
         this.progress = progress;
     }
 
-    void run(Backup backup) {
-        BackupMap map = store.map(backup);
-        if (!zeroed) {
-            volume.zero(0, volume.bytes());
+    /** Returns the ranges that it skipped, in order. */
+    List<Backups.Skipped> run() {
+        try (PackReader reader = new PackReader(store);
+                Ahead<Runnable> leaves = store.ahead(LEAVES_IN_FLIGHT, Runnable::run)) {
+            store.map(backup)
+                    .parts()
+                    .forEach((number, part) ->
+                            leaves.add(() -> readLeaf(number * Leaf.BYTES, part.place(), reader)));
+            leaves.finish();
+            reader.finish();
         }
-        try (Ahead<Double> writing = new Ahead<>(UNDER_WAY, progress::accept)) {
-            for (Map.Entry<Integer, BackupMap.Part> part : map.parts().entrySet()) {
-                long start = (long) part.getKey() * Leaf.BLOCKS;
-                double done = (double) start * Blocks.SIZE / backup.size();
-                store.leaf(part.getValue().place())
-                        .byChunk()
-                        .forEach((chunk, pieces) ->
-                                writing.add(() -> {
-                                    write(start, chunk, pieces, backup.size());
-                                    return done;
-                                }));
-            }
-            writing.finish();
-        }
-        volume.flush();
+        target.flush();
         progress.accept(1);
+        return skipped.entrySet().stream()
+                .map(range ->
+                        new Backups.Skipped(range.getKey(), range.getValue() - range.getKey()))
+                .toList();
     }
 
-    private void write(
-            long start, Place chunk, List<Map.Entry<Integer, Leaf.Piece>> pieces, long size) {
-        byte[] data = store.frame(chunk);
-        for (Map.Entry<Integer, Leaf.Piece> entry : pieces) {
-            Leaf.Piece piece = entry.getValue();
-            long offset = (start + entry.getKey()) * Blocks.SIZE;
-            int length = (int) Math.min((long) piece.count() * Blocks.SIZE, size - offset);
-            volume.write(offset, data, piece.index() * Blocks.SIZE, length);
+    private Runnable readLeaf(long start, Place place, PackReader reader) {
+        try {
+            Part part = new Part(start, store.leaf(place).byChunk());
+            return () -> {
+                reader.read(part.chunks.keySet(), part);
+                reader.then(() -> progress.accept((double) start / backup.size()));
+            };
+        } catch (StorageException e) {
+            return () -> skip(start, Leaf.BYTES, e);
+        }
+    }
+
+    private void skip(long offset, long length, StorageException cause) {
+        if (!skipUnreadable || !VolumeStore.isDamage(cause)) {
+            throw cause;
+        }
+        long end = Math.min(offset + length, backup.size());
+        Map.Entry<Long, Long> before = skipped.lowerEntry(offset);
+        skipped.put(
+                before != null && before.getValue() == offset ? before.getKey() : offset,
+                Objects.requireNonNullElse(skipped.remove(end), end));
+    }
+
+    private final class Part implements PackReader.Visitor {
+        private final long start;
+        private final Map<Place, List<Map.Entry<Integer, Leaf.Piece>>> chunks;
+
+        Part(long start, Map<Place, List<Map.Entry<Integer, Leaf.Piece>>> chunks) {
+            this.start = start;
+            this.chunks = chunks;
+        }
+
+        @Override
+        public Runnable read(Place place, byte[] content) {
+            for (Map.Entry<Integer, Leaf.Piece> entry : Objects.requireNonNull(chunks.get(place))) {
+                long offset = offset(entry);
+                int length = (int) Math.min(length(entry), backup.size() - offset);
+                target.write(offset, content, entry.getValue().index() * Blocks.SIZE, length);
+            }
+            return () -> {};
+        }
+
+        @Override
+        public void unreadable(Place place, StorageException cause) {
+            Objects.requireNonNull(chunks.get(place))
+                    .forEach(entry -> skip(offset(entry), length(entry), cause));
+        }
+
+        private long offset(Map.Entry<Integer, Leaf.Piece> entry) {
+            return start + (long) entry.getKey() * Blocks.SIZE;
+        }
+
+        private static long length(Map.Entry<Integer, Leaf.Piece> entry) {
+            return (long) entry.getValue().count() * Blocks.SIZE;
         }
     }
 }

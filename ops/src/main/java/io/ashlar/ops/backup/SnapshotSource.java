@@ -75,17 +75,31 @@ public final class SnapshotSource {
         return export.name();
     }
 
+    /** Whether any block of a volume or snapshot is allocated and not known to be zeros. */
+    public static boolean hasData(BulkExport export) {
+        try (BulkClient client = BulkClient.attach(export, List.of(ALLOCATION))) {
+            long at = 0;
+            while (at < client.bytes()) {
+                for (BulkClient.Run run :
+                        client.status(at, (int) Math.min(WINDOW_BYTES, client.bytes() - at))
+                                .getFirst()) {
+                    if ((run.flags() & ZERO) == 0) {
+                        return true;
+                    }
+                    at += run.length();
+                }
+            }
+            return false;
+        }
+    }
+
     /** To read its bytes. */
     BulkClient open() {
         return BulkClient.attach(export, List.of());
     }
 
     /** What has data, in order; all else is zeros. */
-    void data(Consumer<Changed> use) {
-        data(0, snapshot.sizeBytes(), use);
-    }
-
-    private void data(long from, long end, Consumer<Changed> use) {
+    void data(long from, long end, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         survey(
                 from,

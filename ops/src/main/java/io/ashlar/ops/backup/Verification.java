@@ -1,93 +1,137 @@
 package io.ashlar.ops.backup;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** Reads all that some backups consist of; what they share only once. One thread. */
+/**
+ * Reads everything that some backups of one volume consist of; what they share, once. One thread.
+ */
 final class Verification {
+    /** So many findings are named for each backup. */
+    private static final int MAX_FINDINGS = 20;
 
-    private static final int UNDER_WAY = 32;
-
-    private final VolumeStore store;
-    private final Map<Place, Optional<String>> looked = new HashMap<>();
-    private long bytes;
-
-    Verification(VolumeStore store) {
-        this.store = store;
+    /** The backups that use a chunk, and how many blocks they expect in it. */
+    private static final class Use {
+        private final BitSet backups = new BitSet();
+        private int blocks;
     }
 
-    /** How many bytes of blocks were read so far. */
-    long bytes() {
-        return bytes;
+    private final VolumeStore store;
+    private final int maxVersions;
+
+    Verification(VolumeStore store) {
+        this(store, LeafVersions.MAX_VERSIONS);
+    }
+
+    Verification(VolumeStore store, int maxVersions) {
+        this.store = store;
+        this.maxVersions = maxVersions;
     }
 
     /** What is damaged or missing of a backup: empty if it can be restored. */
     List<String> run(Backup backup) {
-        TreeSet<String> damage = new TreeSet<>();
-        Optional<BackupMap> map = Optional.empty();
-        try {
-            map = Optional.of(store.map(backup));
-        } catch (StorageException e) {
-            damage.add(told(e));
+        return run(List.of(backup)).getFirst().damage();
+    }
+
+    /** The results in the same order. It throws if the store as a whole fails. */
+    List<Backups.Checked> run(List<Backup> backups) {
+        Findings findings = new Findings(backups.size());
+        try (PackReader reader = new PackReader(store)) {
+            new LeafVersions(store, backups, maxVersions)
+                    .visit(_ -> true, new Parts(reader, findings));
+            reader.finish();
         }
-        for (BackupMap.Part part :
-                map.stream().flatMap(m -> m.parts().values().stream()).toList()) {
-            try {
-                damage.addAll(look(store.leaf(part.place())));
-            } catch (StorageException e) {
-                damage.add(told(e));
+        return IntStream.range(0, backups.size())
+                .mapToObj(i -> new Backups.Checked(backups.get(i), findings.of(i)))
+                .toList();
+    }
+
+    private static final class Findings {
+        private final List<Set<String>> named;
+        private final BitSet truncated = new BitSet();
+
+        Findings(int backups) {
+            named = Stream.<Set<String>>generate(TreeSet::new).limit(backups).toList();
+        }
+
+        void add(BitSet backups, String finding) {
+            backups.stream()
+                    .forEach(backup -> {
+                        if (named.get(backup).size() < MAX_FINDINGS) {
+                            named.get(backup).add(finding);
+                        } else if (!named.get(backup).contains(finding)) {
+                            truncated.set(backup);
+                        }
+                    });
+        }
+
+        List<String> of(int backup) {
+            return Stream.concat(
+                            named.get(backup).stream(),
+                            truncated.get(backup) ? Stream.of("and more") : Stream.empty())
+                    .toList();
+        }
+    }
+
+    /** Collects the chunks of all versions of a part, and then reads them. */
+    private static final class Parts implements LeafVersions.Visitor {
+        private final PackReader reader;
+        private final Findings findings;
+        private Map<Place, Use> chunks = new HashMap<>();
+
+        Parts(PackReader reader, Findings findings) {
+            this.reader = reader;
+            this.findings = findings;
+        }
+
+        @Override
+        public void leaf(Place place, Leaf leaf, BitSet backups) {
+            for (Leaf.Piece piece : leaf.pieces().values()) {
+                Use use = chunks.computeIfAbsent(piece.chunk(), _ -> new Use());
+                use.backups.or(backups);
+                use.blocks = Math.max(use.blocks, piece.index() + piece.count());
             }
         }
-        return List.copyOf(damage);
-    }
 
-    private List<String> look(Leaf leaf) {
-        List<String> damage = new ArrayList<>();
-        Map<Place, List<Map.Entry<Integer, Leaf.Piece>>> chunks = leaf.byChunk();
-        try (Ahead<Looked> reading = new Ahead<>(UNDER_WAY, this::note)) {
-            for (Place chunk : chunks.keySet()) {
-                if (!looked.containsKey(chunk)) {
-                    reading.add(() -> read(chunk));
-                }
-            }
-            reading.finish();
+        @Override
+        public void unreadable(BitSet backups, StorageException cause) {
+            findings.add(backups, String.valueOf(cause.getMessage()));
         }
-        chunks.keySet()
-                .forEach(chunk ->
-                        looked.getOrDefault(chunk, Optional.empty()).ifPresent(damage::add));
-        return damage;
-    }
 
-    private record Looked(Place chunk, int bytes, Optional<String> damage) {}
-
-    private void note(Looked found) {
-        looked.put(found.chunk, found.damage);
-        bytes += found.bytes;
-    }
-
-    private Looked read(Place chunk) {
-        try {
-            int length = store.frame(chunk).length;
-            return length % Blocks.SIZE == 0
-                    ? new Looked(chunk, length, Optional.empty())
-                    : new Looked(chunk, 0, Optional.of(chunk.pack() + " has half a block"));
-        } catch (StorageException e) {
-            return new Looked(chunk, 0, Optional.of(told(e)));
+        @Override
+        public boolean endOfPart() {
+            reader.read(chunks.keySet(), new Chunks(chunks, findings));
+            chunks = new HashMap<>();
+            return true;
         }
     }
 
-    /** A store that does not answer is no damage. */
-    private static String told(StorageException e) {
-        if (e.code() == ErrorCode.CORRUPT || e.code() == ErrorCode.NOT_FOUND) {
-            return String.valueOf(e.getMessage());
+    private record Chunks(Map<Place, Use> uses, Findings findings) implements PackReader.Visitor {
+        @Override
+        public Runnable read(Place place, byte[] content) {
+            Use use = Objects.requireNonNull(uses.get(place));
+            return content.length >= use.blocks * Blocks.SIZE
+                    ? () -> {}
+                    : () ->
+                            findings.add(
+                                    use.backups,
+                                    place.pack() + " has fewer blocks than its map says");
         }
-        throw e;
+
+        @Override
+        public void unreadable(Place place, StorageException cause) {
+            findings.add(
+                    Objects.requireNonNull(uses.get(place)).backups,
+                    String.valueOf(cause.getMessage()));
+        }
     }
 }

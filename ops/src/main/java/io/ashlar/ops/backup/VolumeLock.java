@@ -4,112 +4,200 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.ObjectStore;
 import io.ashlar.ops.tool.IfEnded;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets one process at a time change the backups of a volume: a pruning would delete what an
- * unfinished backup has sent. The lock of a process that died is free after {@link #STALE}.
+ * Lets one command at a time change the backups of a volume, without conditional writes. A command
+ * writes an object of its own and then lists: of two commands, at least one sees the other.
+ *
+ * <p>A lock that has expired, or whose {@link LockOwner} was replaced, is taken over by deleting
+ * its object. Its holder may still be running. It never writes that object again, so a successful
+ * {@link #check} proves that no other command has had the lock since it was taken. Safety rests on
+ * that alone; clocks decide only how long a command waits.
+ *
+ * <p>The holder shows that it is alive by rewriting the heartbeat object, {@code VOLUME/lock}.
+ * Earlier releases use that object as their lock, so they are excluded, too. All these objects are
+ * empty, so that a full store can be locked.
  */
 final class VolumeLock implements AutoCloseable {
+    private static final Duration EXPIRY = Duration.ofMinutes(15);
+    private static final Duration HEARTBEAT = Duration.ofMinutes(2);
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(VolumeLock.class);
+    /** Locks that were written this close together may belong to commands that both still try. */
+    private static final Duration SIMULTANEOUS = Duration.ofSeconds(5);
 
-    private static final Duration STALE = Duration.ofMinutes(15);
-    private static final Duration RENEWED = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final int POLLS = 10;
 
+    private final VolumeStore store;
     private final ObjectStore objects;
-    private final String name;
-    private final byte[] own;
-    private final IfEnded ended = new IfEnded(this::ended);
-    private final ScheduledExecutorService renewing =
+    private final String heartbeat;
+    private final String own;
+    private final IfEnded ended;
+    private final ScheduledExecutorService heartbeats =
             Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
+    private volatile boolean acquired;
 
-    private VolumeLock(ObjectStore objects, String name, byte[] own, Duration renewed) {
-        this.objects = objects;
-        this.name = name;
-        this.own = own;
-        var _ =
-                renewing.scheduleWithFixedDelay(
-                        this::renew, renewed.toMillis(), renewed.toMillis(), TimeUnit.MILLISECONDS);
+    private VolumeLock(VolumeStore store) {
+        this.store = store;
+        this.objects = store.objects();
+        this.heartbeat = store.lock();
+        this.own = heartbeat + "-" + store.environment().owner().uniqueName();
+        this.ended = new IfEnded(this::release);
     }
 
     /**
      * Takes the lock.
      *
-     * @throws StorageException {@code HELD} if another process has it
+     * @throws StorageException {@code HELD} if another command has it
      */
     static VolumeLock take(VolumeStore store) {
-        return take(store, RENEWED);
+        return take(store, HEARTBEAT);
     }
 
-    /** Renews it so often. */
-    static VolumeLock take(VolumeStore store, Duration renewed) {
-        ObjectStore objects = store.objects();
-        byte[] own = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
-        if (objects.create(store.lock(), own)) {
-            return new VolumeLock(objects, store.lock(), own, renewed);
+    static VolumeLock take(VolumeStore store, Duration interval) {
+        VolumeLock lock = new VolumeLock(store);
+        try {
+            lock.acquire();
+        } catch (RuntimeException e) {
+            lock.close();
+            throw e;
         }
-        Optional<Instant> since =
-                objects.list(store.lock()).stream().map(ObjectStore.Entry::modified).findFirst();
-        if (since.isPresent() && since.get().plus(STALE).isAfter(Instant.now())) {
+        var _ =
+                lock.heartbeats.scheduleWithFixedDelay(
+                        lock::renew,
+                        interval.toMillis(),
+                        interval.toMillis(),
+                        TimeUnit.MILLISECONDS);
+        return lock;
+    }
+
+    private void acquire() {
+        objects.write(own, new byte[0]);
+        for (int poll = 1; ; poll++) {
+            List<ObjectStore.Entry> listed = objects.list(heartbeat);
+            Instant now = modified(listed, own).orElseThrow(this::notListed);
+            checkClock(now);
+            List<ObjectStore.Entry> others = listed.stream().filter(this::isOtherLock).toList();
+            Optional<ObjectStore.Entry> holder =
+                    others.stream().filter(other -> isHeld(other, listed, now)).findFirst();
+            if (holder.isEmpty()) {
+                others.forEach(other -> objects.delete(other.name()));
+                acquired = true;
+                objects.write(heartbeat, new byte[0]);
+                return;
+            }
+            if (poll == POLLS || !winsTie(holder.get(), now)) {
+                throw new StorageException(
+                        ErrorCode.HELD,
+                        "another command is changing the backups of '%s': wait until it ends; if it was killed, its lock expires at %s"
+                                .formatted(store.volume(), expiry(holder.get(), listed)));
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    private static Optional<Instant> modified(List<ObjectStore.Entry> listed, String name) {
+        return listed.stream()
+                .filter(entry -> entry.name().equals(name))
+                .map(ObjectStore.Entry::modified)
+                .findFirst();
+    }
+
+    private StorageException notListed() {
+        return new StorageException(
+                ErrorCode.UNAVAILABLE,
+                "the store does not list " + own + ", which it has just accepted: try again");
+    }
+
+    private void checkClock(Instant storeTime) {
+        Instant here = store.environment().clock().instant();
+        if (Duration.between(storeTime, here).abs().compareTo(MAX_CLOCK_SKEW) > 0) {
             throw new StorageException(
-                    ErrorCode.HELD,
-                    "another command works on the backups of '%s': wait for its end; if it died, until %s"
-                            .formatted(store.volume(), since.get().plus(STALE)));
+                    ErrorCode.INVALID,
+                    "this machine's clock says %s, and the store's clock says %s: correct the wrong clock"
+                            .formatted(
+                                    here.truncatedTo(ChronoUnit.SECONDS),
+                                    storeTime.truncatedTo(ChronoUnit.SECONDS)));
         }
-        objects.write(store.lock(), own);
-        return new VolumeLock(objects, store.lock(), own, renewed);
     }
 
-    /** A store that is away for a moment has it renewed the next time. */
+    /** The heartbeat object is not empty if it is the lock of an earlier release. */
+    private boolean isOtherLock(ObjectStore.Entry entry) {
+        return entry.name().equals(heartbeat)
+                ? entry.bytes() > 0
+                : !entry.name().equals(own) && owner(entry).isPresent();
+    }
+
+    private Optional<LockOwner> owner(ObjectStore.Entry lock) {
+        return lock.name().startsWith(heartbeat + "-")
+                ? LockOwner.parse(lock.name().substring(heartbeat.length() + 1))
+                : Optional.empty();
+    }
+
+    /** A lock from the future was written before the store's clock was corrected. */
+    private boolean isHeld(ObjectStore.Entry lock, List<ObjectStore.Entry> listed, Instant now) {
+        Instant expiry = expiry(lock, listed);
+        return expiry.isAfter(now)
+                && expiry.isBefore(now.plus(MAX_CLOCK_SKEW))
+                && owner(lock).filter(store.environment().owner()::replaces).isEmpty();
+    }
+
+    private Instant expiry(ObjectStore.Entry lock, List<ObjectStore.Entry> listed) {
+        return modified(listed, heartbeat)
+                .filter(lock.modified()::isBefore)
+                .orElse(lock.modified())
+                .plus(EXPIRY);
+    }
+
+    /**
+     * Of two commands that start together, the one with the lower name waits for the other to fail.
+     */
+    private boolean winsTie(ObjectStore.Entry other, Instant now) {
+        return own.compareTo(other.name()) < 0
+                && Duration.between(other.modified(), now).abs().compareTo(SIMULTANEOUS) < 0;
+    }
+
     private void renew() {
         try {
             if (isOwn()) {
-                objects.write(name, own);
+                objects.write(heartbeat, new byte[0]);
             }
         } catch (StorageException e) {
-            LOG.warn("cannot renew the lock {}: {}", name, e.getMessage());
+            if (!heartbeats.isShutdown()) {
+                store.warn("cannot renew the lock %s: %s".formatted(heartbeat, e.getMessage()));
+            }
         }
     }
 
     private boolean isOwn() {
-        try {
-            return Arrays.equals(own, objects.read(name));
-        } catch (StorageException e) {
-            return false;
-        }
+        return store.readIfPresent(own).isPresent();
     }
 
     /**
-     * Checks that nobody took it for that of a dead process meanwhile.
+     * Checks that no other command has taken the lock over.
      *
-     * @throws StorageException {@code CONFLICT} if somebody did
+     * @throws StorageException {@code CONFLICT} if one has
      */
     void check() {
         if (!isOwn()) {
             throw new StorageException(
-                    ErrorCode.CONFLICT, "the lock " + name + " was lost meanwhile: try again");
+                    ErrorCode.CONFLICT,
+                    "another command has taken over the lock on the backups of '%s': try again"
+                            .formatted(store.volume()));
         }
     }
 
-    private void ended() {
-        try {
-            release();
-        } catch (StorageException e) {
-            LOG.warn("the lock {} is free after {}: {}", name, STALE, e.getMessage());
-        }
-    }
-
+    /** Does not fail: the command's result stands, and a lock that remains expires. */
     @Override
     public void close() {
         ended.close();
@@ -117,9 +205,24 @@ final class VolumeLock implements AutoCloseable {
     }
 
     private void release() {
-        renewing.close(); // waits for one under way, which would make the lock again
-        if (isOwn()) {
-            objects.delete(name);
+        boolean interrupted = Thread.interrupted(); // a cancelled command still releases its lock
+        heartbeats.shutdownNow();
+        heartbeats.close();
+        try {
+            if (acquired && isOwn()) {
+                objects.delete(heartbeat);
+            }
+            objects.delete(own);
+        } catch (StorageException e) {
+            if (acquired) {
+                store.warn(
+                        "cannot release the lock %s, which expires after %d minutes: %s"
+                                .formatted(heartbeat, EXPIRY.toMinutes(), e.getMessage()));
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -1,55 +1,69 @@
 package io.ashlar.ops.backup;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.objects.Compression;
 import io.ashlar.common.objects.ObjectStore;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The backups of one volume in a store, and the packs that they are made of. Thread-safe. */
+/**
+ * One command's access to the objects of one volume: their names, and the frames in packs. It
+ * remembers the packs that it could not read. Thread-safe.
+ */
 final class VolumeStore {
-
-    /** As for volumes and snapshots: nothing that leads elsewhere. */
+    /** As for volumes and snapshots. Such a name cannot lead to another directory. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** What a store says of its key. */
-    record Label(int format, String keyCheck) {}
+    private static final int CACHED_HEADERS = 4096;
 
     private final ObjectStore objects;
     private final String volume;
     private final Optional<BackupKey> key;
     private final PackForm form;
+    private final Environment environment;
     private final Map<String, byte[]> headers = new ConcurrentHashMap<>();
+    private final Set<String> unreadablePacks = ConcurrentHashMap.newKeySet();
 
     VolumeStore(
             ObjectStore objects, String volume, Optional<BackupKey> key, Compression compression) {
+        this(objects, volume, key, compression, Environment.system());
+    }
+
+    VolumeStore(
+            ObjectStore objects,
+            String volume,
+            Optional<BackupKey> key,
+            Compression compression,
+            Environment environment) {
         this.objects = objects;
         this.volume = checked(volume);
         this.key = key;
         this.form = new PackForm(compression, key);
+        this.environment = environment;
+    }
+
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches();
     }
 
     static String checked(String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new StorageException(ErrorCode.INVALID, "'" + name + "' is no name");
+        if (!isName(name)) {
+            throw new StorageException(ErrorCode.INVALID, "'" + name + "' is not a valid name");
         }
         return name;
+    }
+
+    /** Whether a failure concerns one object, and not the store as a whole. */
+    static boolean isDamage(StorageException e) {
+        return e.code() == ErrorCode.CORRUPT
+                || e.code() == ErrorCode.NOT_FOUND
+                || e.code() == ErrorCode.IO;
     }
 
     ObjectStore objects() {
@@ -60,176 +74,141 @@ final class VolumeStore {
         return form;
     }
 
+    Optional<BackupKey> key() {
+        return key;
+    }
+
+    Environment environment() {
+        return environment;
+    }
+
     String volume() {
         return volume;
+    }
+
+    void warn(String warning) {
+        environment.warnings().accept(warning);
+    }
+
+    <T> Ahead<T> ahead(int maxTasks, Consumer<T> use) {
+        return ahead(maxTasks, Long.MAX_VALUE, use);
+    }
+
+    <T> Ahead<T> ahead(int maxTasks, long maxBytes, Consumer<T> use) {
+        return new Ahead<>(environment.threads().get(), maxTasks, maxBytes, use);
+    }
+
+    String label() {
+        return volume + "/store.json";
     }
 
     String lock() {
         return volume + "/lock";
     }
 
-    /** Where packs are. */
+    String roots() {
+        return volume + "/backups/";
+    }
+
+    String root(String name) {
+        return roots() + checked(name);
+    }
+
     String packs() {
         return volume + "/packs/";
     }
 
-    private String label() {
-        return volume + "/store.json";
+    String checkpoints() {
+        return volume + "/checkpoints/";
     }
 
-    private String root(String name) {
-        return volume + "/backups/" + checked(name);
+    String pendingRoots() {
+        return volume + "/pending/";
     }
 
-    /**
-     * Checks that the key is that of the earlier backups, if there are any.
-     *
-     * @return whether there are
-     * @throws StorageException {@code INVALID} if it is not
-     */
-    boolean checkKey() {
-        byte[] found;
+    String damageMarkers() {
+        return volume + "/damaged/";
+    }
+
+    Optional<byte[]> readIfPresent(String object) {
         try {
-            found = objects.read(label());
+            return Optional.of(objects.read(object));
         } catch (StorageException e) {
             if (e.code() == ErrorCode.NOT_FOUND) {
-                return false;
+                return Optional.empty();
             }
             throw e;
         }
-        Label label = json(found, Label.class, label());
-        if (label.format > Backup.FORMAT) {
-            throw new StorageException(
-                    ErrorCode.WRONG_VERSION,
-                    "the backups of '" + volume + "' were made by a later version of ashlar");
-        }
-        if (!label.keyCheck.equals(keyCheck())) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    label.keyCheck.isEmpty()
-                            ? "the backups of '%s' are not encrypted: leave --key out"
-                                    .formatted(volume)
-                            : key.isEmpty()
-                                    ? "the backups of '%s' are encrypted: add --key FILE"
-                                            .formatted(volume)
-                                    : "the backups of '%s' have another key".formatted(volume));
-        }
-        return true;
-    }
-
-    /** Whether what is saved can be read with a key only. */
-    boolean encrypts() {
-        return key.isPresent();
-    }
-
-    private String keyCheck() {
-        return key.map(secret ->
-                        secret.derive(
-                                        volume.getBytes(StandardCharsets.UTF_8),
-                                        "ashlar backup key check")
-                                .getEncoded())
-                .map(bytes -> HexFormat.of().formatHex(Arrays.copyOf(bytes, 16)))
-                .orElse("");
-    }
-
-    /** Notes which key the first backup has. */
-    void label(boolean labelled) {
-        if (!labelled) {
-            objects.write(label(), json(new Label(Backup.FORMAT, keyCheck())));
-        }
-    }
-
-    /** All backups, the earliest first. */
-    List<Backup> backups() {
-        List<Backup> found = new ArrayList<>();
-        for (ObjectStore.Entry entry : objects.list(volume + "/backups/")) {
-            found.add(backup(entry.name()));
-        }
-        found.sort(Comparator.comparingLong(Backup::atMillis).thenComparing(Backup::name));
-        return found;
-    }
-
-    /** One of them; {@code NOT_FOUND} if there is none. */
-    Backup backup(Optional<String> name) {
-        if (name.isPresent()) {
-            if (objects.list(root(name.get())).stream()
-                    .noneMatch(entry -> entry.name().equals(root(name.get())))) {
-                throw new StorageException(
-                        ErrorCode.NOT_FOUND,
-                        "there is no backup '" + volume + "@" + name.get() + "'");
-            }
-            return backup(root(name.get()));
-        }
-        List<Backup> all = backups();
-        if (all.isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.NOT_FOUND, "there is no backup of volume '" + volume + "'");
-        }
-        return all.getLast();
-    }
-
-    private Backup backup(String object) {
-        byte[] pack = objects.read(object);
-        if (pack.length < PackForm.HEADER_BYTES) {
-            throw new StorageException(ErrorCode.CORRUPT, object + " is cut off");
-        }
-        byte[] frame = Arrays.copyOfRange(pack, PackForm.HEADER_BYTES, pack.length);
-        Place place = new Place(object, PackForm.HEADER_BYTES, frame.length);
-        return json(form.open(pack, place, frame), Backup.class, object);
-    }
-
-    /** From now on the backup counts. */
-    void add(Backup backup) {
-        String object = root(backup.name());
-        byte[] header = form.header();
-        byte[] frame =
-                form.seal(header, object, PackForm.HEADER_BYTES, form.compress(json(backup)));
-        byte[] pack = Arrays.copyOf(header, header.length + frame.length);
-        System.arraycopy(frame, 0, pack, header.length, frame.length);
-        objects.write(object, pack);
-    }
-
-    void delete(Backup backup) {
-        objects.delete(root(backup.name()));
     }
 
     BackupMap map(Backup backup) {
         return BackupMap.read(frame(backup.map()));
     }
 
-    /** All that a backup needs. */
-    Set<String> packs(Backup backup) {
-        Set<String> packs = new TreeSet<>(map(backup).packs());
-        packs.add(backup.map().pack()); // which may have nothing else of it
-        return packs;
+    /** Empty if the map is damaged or missing. */
+    Optional<BackupMap> mapIfReadable(Backup backup) {
+        return unlessDamaged(() -> map(backup));
     }
 
-    /** The map of a part. */
+    Optional<Leaf> leafIfReadable(Place place) {
+        return unlessDamaged(() -> leaf(place));
+    }
+
+    /** Empty if the read fails because of damage. A failure of the whole store is thrown. */
+    static <T> Optional<T> unlessDamaged(Supplier<T> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (StorageException e) {
+            if (isDamage(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     Leaf leaf(Place place) {
         return Leaf.read(frame(place));
     }
 
-    /** What was put into a frame of a pack. */
+    /** The content of a frame. A frame counts as damaged only if two attempts fail. */
     byte[] frame(Place place) {
-        byte[] header =
-                headers.computeIfAbsent(
-                        place.pack(), pack -> objects.read(pack, 0, PackForm.HEADER_BYTES));
-        return form.open(header, place, objects.read(place.pack(), place.offset(), place.length()));
-    }
-
-    private static byte[] json(Object value) {
-        try {
-            return JSON.writeValueAsBytes(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return form.open(
+                        header(place.pack()),
+                        place,
+                        objects.read(place.pack(), place.offset(), place.length()));
+            } catch (StorageException e) {
+                headers.remove(place.pack());
+                if (!isDamage(e)) {
+                    throw e;
+                }
+                if (attempt == 2) {
+                    unreadablePacks.add(place.pack());
+                    throw e;
+                }
+            }
         }
     }
 
-    private static <T> T json(byte[] bytes, Class<T> type, String object) {
-        try {
-            return JSON.readValue(bytes, type);
-        } catch (IOException e) {
-            throw new StorageException(ErrorCode.CORRUPT, object + " is damaged", e);
+    byte[] header(String pack) {
+        byte[] header = headers.get(pack);
+        if (header == null) {
+            header = objects.read(pack, 0, PackForm.HEADER_BYTES);
+            cacheHeader(pack, header);
         }
+        return header;
+    }
+
+    void cacheHeader(String pack, byte[] header) {
+        if (headers.size() >= CACHED_HEADERS) {
+            headers.clear();
+        }
+        headers.put(pack, header);
+    }
+
+    /** The packs in which {@link #frame} has failed so far. */
+    Set<String> unreadablePacks() {
+        return Set.copyOf(unreadablePacks);
     }
 }

@@ -1,192 +1,369 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.ops.backup.Backup;
-import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.Retention;
 import io.ashlar.ops.report.BackupCheckReport;
 import io.ashlar.ops.report.BackupPruneReport;
+import io.ashlar.ops.report.BackupTablesReport;
 import io.ashlar.ops.report.BackupsReport;
+import io.ashlar.ops.report.Report;
+import io.ashlar.ops.report.RestoreReport;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
-import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code ashlar backup ...}. */
 @Command(
         name = "backup",
         description = "Saves volumes outside the cluster: each time only what changed.")
 final class BackupCommands {
+    private final Session session;
+    private final PrintWriter err;
+    private final Confirmation confirmation;
+    private final Warnings warnings;
 
-    /** Where backups are. */
-    static final class Store {
+    @Spec private CommandSpec spec = CommandSpec.create();
 
-        @Option(
-                names = "--store",
-                required = true,
-                paramLabel = "STORE",
-                description = "A directory, or s3://BUCKET/PREFIX.")
-        private String location = "";
-
-        @Option(
-                names = "--key",
-                paramLabel = "FILE",
-                description = "Encrypts and decrypts; 'openssl rand -base64 32' makes one.")
-        private Optional<Path> key = Optional.empty();
-
-        <R> R use(Function<Backups, R> work) {
-            try (Backups backups = Backups.open(location, key.map(BackupKey::read))) {
-                return work.apply(backups);
-            }
-        }
+    BackupCommands(Session session, PrintWriter err, Confirmation confirmation) {
+        this.session = session;
+        this.err = err;
+        this.confirmation = confirmation;
+        this.warnings = new Warnings(session, err);
     }
 
-    private final Session session;
-    private final PrintWriter progress;
+    /** Prints the result, and then fails if {@code failure} finds fault with it. */
+    private <R extends Report> void run(
+            StoreOptions store, Function<Backups, R> work, Function<R, Optional<String>> failure) {
+        R report = store.use(warnings, work);
+        session.print(report);
+        failure.apply(report)
+                .ifPresent(damage -> {
+                    throw new StorageException(ErrorCode.CORRUPT, damage);
+                });
+        warnings.succeeded();
+    }
 
-    BackupCommands(Session session, PrintWriter progress) {
-        this.session = session;
-        this.progress = progress;
+    private void run(StoreOptions store, Function<Backups, Report> work) {
+        run(store, work, _ -> Optional.empty());
     }
 
     @Command(
             name = "create",
             description =
-                    "Saves a snapshot, or a volume as it is now: then a snapshot is taken for"
-                            + " it, and deleted afterwards.")
+                    "Saves a snapshot, or a volume as it is now: then a snapshot is taken for it, and deleted afterwards.")
     void create(
             @Parameters(paramLabel = "VOLUME[@NAME]") String what,
-            @ArgGroup(exclusive = false, multiplicity = "1") Store store) {
-        BackupRun run = new BackupRun(session, progress);
-        Backup made = store.use(backups -> run.create(backups, what));
-        session.print(report(List.of(made)));
+            @Option(
+                            names = "--full",
+                            description = "Sends all data, and shares none with earlier backups.")
+                    boolean full,
+            @Mixin StoreOptions store) {
+        run(
+                store,
+                backups ->
+                        new BackupsReport(
+                                List.of(
+                                        row(
+                                                new BackupRun(session, err)
+                                                        .create(backups, what, full)))));
     }
 
     @Command(name = "list", description = "Lists the backups of a volume, or all.")
     void list(
             @Parameters(arity = "0..1", paramLabel = "VOLUME") Optional<String> volume,
-            @ArgGroup(exclusive = false, multiplicity = "1") Store store) {
-        session.print(report(store.use(backups -> backups.list(volume))));
+            @Mixin StoreOptions store) {
+        run(
+                store,
+                backups -> {
+                    Backups.Listing listing = backups.listing(volume);
+                    listing.unreadable().forEach(root -> warnings.accept(root.description()));
+                    if (volume.isPresent()
+                            && listing.backups().isEmpty()
+                            && listing.unreadable().isEmpty()) {
+                        warnings.accept(
+                                "there is no backup of volume '"
+                                        + volume.get()
+                                        + "' in this store");
+                    }
+                    return new BackupsReport(
+                            listing.backups().stream().map(BackupCommands::row).toList(),
+                            BackupChecks.unreadable(listing));
+                });
+    }
+
+    private static BackupsReport.Backup row(Backup b) {
+        return new BackupsReport.Backup(
+                b.volume(),
+                b.name(),
+                Instant.ofEpochMilli(b.atMillis()).toString(),
+                b.size(),
+                b.data(),
+                b.sent(),
+                b.cluster(),
+                b.volumeId());
     }
 
     @Command(
             name = "restore",
-            description = "Writes a backup to a new volume, or over one that exists.")
+            description =
+                    "Writes a backup to a new volume, over an existing one, or to an image file.")
     void restore(
             @Parameters(
                             paramLabel = "VOLUME[@NAME]",
-                            description = "The backup; without a name the newest of the volume.")
+                            description = "The backup; without a name, the newest of the volume.")
                     String what,
             @Option(
                             names = "--to",
                             paramLabel = "VOLUME",
-                            description = "Else to one with the name of the saved volume.")
+                            description =
+                                    "The volume to write; by default it has the name of the saved one.")
                     Optional<String> to,
             @Option(
+                            names = "--to-file",
+                            paramLabel = "FILE",
+                            description = "Writes a raw image instead. This needs no cluster.")
+                    Optional<Path> toFile,
+            @Option(
                             names = "--overwrite",
-                            description = "If the volume exists: what it holds is LOST.")
+                            description =
+                                    "Replaces the content of an existing volume or file. The backup is read first, and a snapshot keeps a volume's old content.")
                     boolean overwrite,
+            @Mixin OverwriteOptions guards,
+            @Option(
+                            names = "--skip-unreadable",
+                            description =
+                                    "Restores damaged blocks as zeros and lists them. The exit code is 1 if there are any.")
+                    boolean skipUnreadable,
             @Option(
                             names = "--mirrors",
                             defaultValue = "3",
                             paramLabel = "N",
-                            description = "Of a new volume (${DEFAULT-VALUE}).")
+                            description =
+                                    "The number of mirrors of a new volume (${DEFAULT-VALUE}).")
                     int mirrors,
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
                             description =
-                                    "Encrypts a new volume, as 'volume create' does. One that was"
-                                            + " encrypted needs it.")
+                                    "Encrypts a new volume, as 'volume create' does. The backup of an encrypted volume needs it.")
                     Optional<Path> masterKey,
-            @ArgGroup(exclusive = false, multiplicity = "1") Store store) {
-        Optional<WrappedKey> key = NewKey.from(masterKey);
-        BackupRun run = new BackupRun(session, progress);
-        session.print(
-                store.use(backups ->
-                        run.restore(
-                                backups,
-                                find(backups, what),
-                                to,
-                                overwrite,
-                                PolicyOptions.mirrors(mirrors).withKey(key))));
-    }
-
-    private static Backup find(Backups backups, String what) {
+            @Mixin StoreOptions store) {
+        if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
+            throw usage("restore", "--to-file cannot be combined with --to or --master-key");
+        }
+        VolumePolicy policy = PolicyOptions.mirrors(mirrors).withKey(NewKey.from(masterKey));
         Optional<SnapshotName> name = SnapshotName.of(what);
-        return backups.find(
-                name.map(SnapshotName::volume).orElse(what), name.map(SnapshotName::snapshot));
+        run(
+                store,
+                backups -> {
+                    Backup backup =
+                            backups.find(
+                                    name.map(SnapshotName::volume).orElse(what),
+                                    name.map(SnapshotName::snapshot));
+                    RestoreRun restore =
+                            new RestoreRun(session, backups, backup, skipUnreadable, warnings, err);
+                    return toFile.isPresent()
+                            ? restore.toFile(toFile.get(), overwrite)
+                            : restore.toVolume(
+                                    to.orElse(backup.volume()),
+                                    Optional.of(guards).filter(_ -> overwrite),
+                                    policy);
+                },
+                report ->
+                        Optional.of(
+                                        report.skipped().stream()
+                                                .mapToLong(RestoreReport.Range::length)
+                                                .sum())
+                                .filter(bytes -> bytes > 0)
+                                .map(bytes ->
+                                        "%s of the backup could not be read and were restored as zeros; all else was restored"
+                                                .formatted(new ByteSize(bytes))));
     }
 
     @Command(
             name = "verify",
-            description = "Reads backups and checks every part; fails if one is damaged.")
+            description =
+                    "Reads backups completely. It fails if one is damaged, or if there is none.")
     void verify(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "VOLUME[@NAME]",
-                            description = "One backup, or all of a volume; else all there are.")
+                            description =
+                                    "One backup, or all of a volume; by default, all in the store.")
                     Optional<String> what,
-            @ArgGroup(exclusive = false, multiplicity = "1") Store store) {
-        List<Backups.Checked> checked =
-                store.use(backups ->
-                        backups.verify(
-                                what.isPresent() && SnapshotName.of(what.get()).isPresent()
-                                        ? List.of(find(backups, what.get()))
-                                        : backups.list(what)));
-        session.print(
-                new BackupCheckReport(
-                        checked.stream()
-                                .map(c ->
-                                        new BackupCheckReport.Checked(
-                                                c.backup().volume(), c.backup().name(), c.damage()))
-                                .toList()));
-        long damaged = checked.stream().filter(c -> !c.damage().isEmpty()).count();
-        if (damaged > 0) {
-            throw new StorageException(
-                    ErrorCode.CORRUPT, damaged + " of " + checked.size() + " backups are damaged");
-        }
+            @Mixin StoreOptions store) {
+        run(
+                store,
+                backups -> new BackupCheckReport(new BackupChecks(backups).verify(what)),
+                report ->
+                        Optional.of(
+                                        report.backups().stream()
+                                                .filter(backup -> !backup.damage().isEmpty())
+                                                .count())
+                                .filter(damaged -> damaged > 0)
+                                .map(damaged ->
+                                        damaged
+                                                + " of "
+                                                + report.backups().size()
+                                                + " backups are damaged"));
+    }
+
+    @Command(
+            name = "repair",
+            description = {
+                "Repairs a volume's damaged backups with the blocks that the volume still has.",
+                "It verifies all of them. If one is damaged, it makes a new backup and repairs from that."
+            })
+    void repair(@Parameters(paramLabel = "VOLUME") String volume, @Mixin StoreOptions store) {
+        run(
+                store,
+                backups ->
+                        new BackupChecks(backups)
+                                .repair(
+                                        volume,
+                                        () -> new BackupRun(session, err).repair(backups, volume)),
+                report ->
+                        Optional.of(report.damaged().size())
+                                .filter(damaged -> damaged > 0)
+                                .map(damaged ->
+                                        damaged
+                                                + " backups are still damaged: restore them with --skip-unreadable, or remove them with 'ashlar backup delete'"));
     }
 
     @Command(
             name = "prune",
-            description = "Deletes old backups of a volume, and all that no other needs.")
+            description =
+                    "Deletes the backups of a volume that no --keep option keeps, and frees their space.")
     void prune(
             @Parameters(paramLabel = "VOLUME") String volume,
+            @Mixin RetentionOptions keep,
             @Option(
-                            names = "--keep",
-                            required = true,
-                            paramLabel = "N",
-                            description = "How many of the newest stay, at least 1.")
-                    int keep,
-            @ArgGroup(exclusive = false, multiplicity = "1") Store store) {
-        if (keep < 1) {
-            throw new StorageException(ErrorCode.INVALID, "--keep must be at least 1");
-        }
-        Backups.Pruned pruned = store.use(backups -> backups.prune(volume, keep));
-        session.print(new BackupPruneReport(volume, pruned.deleted(), pruned.bytes()));
+                            names = "--dry-run",
+                            description = "Lists what would be deleted, and changes nothing.")
+                    boolean dryRun,
+            @Option(
+                            names = "--cluster",
+                            paramLabel = "ID",
+                            description =
+                                    "Prunes this cluster's backups. By default, those of the cluster that --metadata names, if it answers.")
+                    Optional<String> cluster,
+            @Mixin StoreOptions store) {
+        Retention retention =
+                keep.retention()
+                        .orElseThrow(() ->
+                                usage(
+                                        "prune",
+                                        "Missing required option: '--keep=N', or one of --keep-hourly, --keep-daily, --keep-weekly and --keep-monthly"));
+        run(
+                store,
+                backups -> {
+                    Backups.Pruned pruned =
+                            backups.prune(
+                                    volume,
+                                    retention,
+                                    normalized(cluster).or(this::reachableCluster),
+                                    dryRun);
+                    return new BackupPruneReport(volume, pruned.deleted(), pruned.bytes(), dryRun);
+                });
     }
 
-    private static BackupsReport report(List<Backup> backups) {
-        return new BackupsReport(
-                backups.stream()
-                        .map(b ->
-                                new BackupsReport.Backup(
-                                        b.volume(),
-                                        b.name(),
-                                        Instant.ofEpochMilli(b.atMillis()).toString(),
-                                        b.size(),
-                                        b.data(),
-                                        b.sent()))
-                        .toList());
+    private static Optional<String> normalized(Optional<String> cluster) {
+        return cluster.map(id -> id.toLowerCase(Locale.ROOT));
+    }
+
+    /** Pruning needs no cluster, so it does without one that is not named or does not answer. */
+    private Optional<String> reachableCluster() {
+        try {
+            session.namedGroup();
+            return Optional.of(session.cluster().toString());
+        } catch (StorageException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description =
+                    "Deletes one backup, even a damaged one, and frees its space. It asks for confirmation on a terminal.")
+    void delete(
+            @Parameters(paramLabel = "VOLUME[@NAME]") String what,
+            @Option(
+                            names = "--unfinished",
+                            description =
+                                    "Deletes instead what interrupted backups of VOLUME have sent.")
+                    boolean unfinished,
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes,
+            @Mixin StoreOptions store) {
+        Optional<SnapshotName> name = SnapshotName.of(what);
+        if (name.isPresent() == unfinished) {
+            throw usage("delete", "name one backup as VOLUME@NAME, or a VOLUME with --unfinished");
+        }
+        if (name.isPresent()
+                && !yes
+                && !confirmation.yes("Delete backup '" + what + "' permanently?")) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "backup '" + what + "' was not deleted: the answer was not yes");
+        }
+        String volume = name.map(SnapshotName::volume).orElse(what);
+        run(
+                store,
+                backups -> {
+                    Backups.Pruned pruned =
+                            name.map(one -> backups.delete(volume, one.snapshot()))
+                                    .orElseGet(() -> backups.deleteUnfinished(volume));
+                    return new BackupPruneReport(volume, pruned.deleted(), pruned.bytes());
+                });
+    }
+
+    @Command(
+            name = "tables",
+            description =
+                    "Writes the newest export of the mapping tables that a scheduled backup stored to a file.")
+    void tables(
+            @Parameters(paramLabel = "FILE") Path file,
+            @Option(
+                            names = "--cluster",
+                            paramLabel = "ID",
+                            description =
+                                    "Chooses the cluster if the store has the tables of several.")
+                    Optional<String> cluster,
+            @Mixin StoreOptions store) {
+        run(
+                store,
+                backups -> {
+                    byte[] export = backups.tables(normalized(cluster));
+                    try {
+                        DurableFile.replace(file, out -> out.write(export));
+                    } catch (IOException e) {
+                        throw new StorageException(
+                                ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
+                    }
+                    return new BackupTablesReport(file.toString(), export.length);
+                });
+    }
+
+    private ParameterException usage(String command, String message) {
+        return new ParameterException(spec.subcommands().get(command), message);
     }
 }

@@ -1,59 +1,67 @@
 package io.ashlar.ops.cli;
 
-import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.api.VolumeSelection;
-import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeView;
-import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
-import io.ashlar.ops.report.TransferReport;
 import io.ashlar.ops.tool.IfEnded;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
+import java.util.function.DoubleConsumer;
 
-/** Takes what a backup needs of the cluster, and gives it back: snapshots and volumes. */
+/** Makes and repairs backups, with the snapshot that they need of the cluster. */
 final class BackupRun {
+    /** Writes a snapshot to the store. */
+    private interface Saving {
+        Backup save(ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress);
+    }
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     private final Session session;
-    private final PrintWriter people;
+    private final PrintWriter err;
     private final CopyProgress progress;
 
-    /** Tells {@code people} how far it is. */
-    BackupRun(Session session, PrintWriter people) {
+    BackupRun(Session session, PrintWriter err) {
         this.session = session;
-        this.people = people;
-        this.progress = new CopyProgress(session, people);
+        this.err = err;
+        this.progress = new CopyProgress(session, err);
     }
 
     /** Saves {@code VOLUME@NAME}, or a volume as it is now. */
-    Backup create(Backups backups, String what) {
-        Optional<SnapshotName> given = SnapshotName.of(what);
-        if (given.isPresent()) {
-            return create(backups, what, given.get().snapshot());
+    Backup create(Backups backups, String what, boolean full) {
+        Saving saving = full ? backups::createFull : backups::create;
+        return SnapshotName.of(what)
+                .map(given -> save(saving, what, given.snapshot()))
+                .orElseGet(() -> saveCurrent(saving, what));
+    }
+
+    /** Saves a volume as it is now, and repairs its earlier backups from that. */
+    Backup repair(Backups backups, String volume) {
+        return saveCurrent(backups::repair, volume);
+    }
+
+    private Backup saveCurrent(Saving saving, String volume) {
+        String now = Backups.nameAt(Instant.now());
+        SnapshotName own = new SnapshotName(volume, "backup-" + now);
+        session.converse(
+                metadata -> new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(own)));
+        Backup backup;
+        try (IfEnded _ = new IfEnded(() -> deleteOrReport(own))) {
+            backup = save(saving, own.toString(), now);
+        } catch (RuntimeException | OutOfMemoryError e) { // the first cause is the one to report
+            deleteOrReport(own);
+            throw e;
         }
-        String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
-        SnapshotName own = new SnapshotName(what, "backup-" + now);
-        session.converse(metadata -> new SnapshotCreation(metadata, PATIENCE).run(List.of(own)));
-        try (IfEnded _ = new IfEnded(() -> ended(own))) {
-            return create(backups, own.toString(), now);
-        } finally {
-            delete(own);
-        }
+        delete(own);
+        return backup;
     }
 
     private void delete(SnapshotName snapshot) {
@@ -62,116 +70,23 @@ final class BackupRun {
                 Answer.Done.class);
     }
 
-    private void ended(SnapshotName snapshot) {
+    private void deleteOrReport(SnapshotName snapshot) {
         try {
             delete(snapshot);
         } catch (StorageException e) {
-            people.println("%s; delete the snapshot '%s'".formatted(e.getMessage(), snapshot));
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                err.println("%s; delete the snapshot '%s'".formatted(e.getMessage(), snapshot));
+            }
         }
     }
 
-    private Backup create(Backups backups, String snapshot, String name) {
+    private Backup save(Saving saving, String snapshot, String name) {
         SnapshotSource source = new SnapshotDiff(session).source(snapshot);
         long size = source.snapshot().sizeBytes();
         try {
-            return backups.create(
-                    session.cluster(), source, name, done -> progress.show(done, size));
+            return saving.save(session.cluster(), source, name, done -> progress.show(done, size));
         } finally {
             progress.end();
         }
-    }
-
-    /** Writes a backup to a volume; a new one is deleted again if that fails. */
-    TransferReport restore(
-            Backups backups,
-            Backup backup,
-            Optional<String> to,
-            boolean overwrite,
-            VolumePolicy policy) {
-        String name = to.orElse(backup.volume());
-        Optional<VolumeView> there = find(name);
-        there.ifPresent(volume -> check(backup, volume, overwrite, policy.key().isPresent()));
-        long begun = System.nanoTime();
-        if (there.isPresent()) {
-            overwrite(backups, backup, name);
-        } else {
-            make(name, backup, policy);
-            new NewVolume(name, () -> delete(name), people::println)
-                    .fill(() -> write(backups, backup, name, true));
-        }
-        return new TransferReport(
-                "restored",
-                name,
-                backup.volume() + "@" + backup.name(),
-                "backup",
-                backup.data(),
-                (System.nanoTime() - begun) / 1e9);
-    }
-
-    private Optional<VolumeView> find(String name) {
-        Query named = new Query.ListVolumes(false, VolumeSelection.named(name));
-        return session.ask(named, Answer.Volumes.class).volumes().stream()
-                        .anyMatch(volume -> volume.name().equals(name))
-                ? Optional.of(session.ask(new Query.ShowVolume(name), Answer.Volume.class).view())
-                : Optional.empty();
-    }
-
-    private static void check(
-            Backup backup, VolumeView there, boolean overwrite, boolean encrypted) {
-        String name = there.volume().name();
-        if (!overwrite) {
-            throw new StorageException(
-                    ErrorCode.ALREADY_EXISTS,
-                    "volume '%s' exists: name another with --to, or add --overwrite and LOSE what it holds"
-                            .formatted(name));
-        }
-        if ((backup.encrypted() || encrypted) && there.volume().policy().key().isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "volume '%s' is not encrypted: restore to a new one, with --master-key FILE"
-                            .formatted(name));
-        }
-        if (there.volume().sizeBytes() < backup.size()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "the backup is of %s, volume '%s' has %s: let it grow first, or restore to a new one"
-                            .formatted(
-                                    new ByteSize(backup.size()),
-                                    name,
-                                    new ByteSize(there.volume().sizeBytes())));
-        }
-    }
-
-    private void make(String name, Backup backup, VolumePolicy policy) {
-        if (backup.encrypted() && policy.key().isEmpty()) {
-            throw new StorageException(
-                    ErrorCode.INVALID,
-                    "volume '%s' was encrypted when it was saved: add --master-key FILE, and the new one is, too"
-                            .formatted(backup.volume()));
-        }
-        NewKey.make(
-                session,
-                new Command.CreateVolume(UUID.randomUUID(), name, backup.size(), 0, policy));
-    }
-
-    private void overwrite(Backups backups, Backup backup, String name) {
-        try {
-            write(backups, backup, name, false);
-        } catch (RuntimeException | OutOfMemoryError e) {
-            throw InPart.failure(e, "volume '%s' is restored in part: try again".formatted(name));
-        }
-    }
-
-    private void write(Backups backups, Backup backup, String name, boolean fresh) {
-        try (BulkClient volume = new SnapshotDiff(session).attach(name)) {
-            backups.restore(backup, volume, fresh, done -> progress.show(done, backup.size()));
-        } finally {
-            progress.end();
-        }
-    }
-
-    /** Also while it is still attached, which only we have done. */
-    private void delete(String name) {
-        session.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
     }
 }

@@ -28,6 +28,10 @@ import java.util.Set;
 record DiskImage(Path file, String format, long bytes) {
 
     private static final String RAW = "raw";
+    private static final int SECTOR = 512;
+
+    /** An exit code of {@code qemu-img check}. */
+    private static final int CHECK_FOUND_CORRUPTION = 2;
 
     /** What qemu-img reaches without a file, as {@code rbd:pool/image}. */
     private static final Set<String> ELSEWHERE =
@@ -115,6 +119,25 @@ record DiskImage(Path file, String format, long bytes) {
                                 "--image-opts",
                                 part(room, beyond),
                                 "driver=null-co,read-zeroes=on,size=" + beyond));
+    }
+
+    /** Checks the image's structure, if its format has a check, and reads all of its data. */
+    void check(Tool qemuImg) {
+        Tool.Ended checked = qemuImg.end("check", "-f", format, file.toString());
+        if (checked.code() == CHECK_FOUND_CORRUPTION) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "%s is damaged or truncated, and the volume is unchanged: see 'qemu-img check'"
+                            .formatted(file));
+        }
+        qemuImg.run(
+                "convert",
+                "-n",
+                "-f",
+                format,
+                file.toString(),
+                "--target-image-opts",
+                "driver=null-co,size=" + Math.ceilDiv(bytes, SECTOR) * SECTOR);
     }
 
     /** Names its first so many bytes, or all if it has fewer, as a source for {@code convert}. */

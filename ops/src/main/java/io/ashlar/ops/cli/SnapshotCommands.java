@@ -20,6 +20,7 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.MarkReport;
 import io.ashlar.ops.report.SnapshotsReport;
 import io.ashlar.ops.report.VolumeReport;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -39,8 +40,10 @@ final class SnapshotCommands {
 
     private final Session session;
     private final Confirmation confirmation;
+    private final Warnings warnings;
 
-    SnapshotCommands(Session session, Confirmation confirmation) {
+    SnapshotCommands(Session session, PrintWriter err, Confirmation confirmation) {
+        this.warnings = new Warnings(session, err);
         this.session = session;
         this.confirmation = confirmation;
     }
@@ -252,7 +255,8 @@ final class SnapshotCommands {
                     ErrorCode.INVALID,
                     "volume '" + name.volume() + "' stays as it is: the answer was not yes");
         }
-        session.print(new Reversal(session).run(name, force));
+        session.print(new Reversal(session, warnings).run(name, force));
+        warnings.succeeded();
     }
 
     @Command(

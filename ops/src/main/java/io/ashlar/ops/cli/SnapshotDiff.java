@@ -147,6 +147,14 @@ final class SnapshotDiff {
         }
     }
 
+    /** Whether any block of a volume is allocated and not known to be zeros. */
+    boolean hasData(String volume) {
+        VolumeView view = session.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
+        List<ServerRow> servers =
+                session.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        return SnapshotSource.hasData(export(view, servers, volume, _ -> true));
+    }
+
     /** NBD knows only names, and what is deleted leaves its name to the next. */
     private BulkExport export(
             VolumeView view, List<ServerRow> servers, String name, Predicate<VolumeView> same) {

@@ -32,8 +32,8 @@ final class Subcommands {
             PrintWriter err) {
         Map<String, Supplier<Object>> all = new LinkedHashMap<>();
         all.put("volume", () -> new VolumeCommands(session, err));
-        all.put("snapshot", () -> new SnapshotCommands(session, Confirmation.onTerminal()));
-        all.put("backup", () -> new BackupCommands(session, err));
+        all.put("snapshot", () -> new SnapshotCommands(session, err, Confirmation.onTerminal()));
+        all.put("backup", () -> new BackupCommands(session, err, Confirmation.onTerminal()));
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));

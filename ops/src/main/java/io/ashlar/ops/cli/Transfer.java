@@ -3,6 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.TransferReport;
@@ -52,7 +53,8 @@ final class Transfer {
      *
      * @param told the image's format; else it is looked for
      */
-    TransferReport in(Path file, Optional<String> told) {
+    TransferReport in(
+            Path file, Optional<String> told, OverwriteGuard guard, OverwriteOptions options) {
         DiskImage image = DiskImage.of(QEMU_IMG, file, told);
         long room = view.volume().sizeBytes();
         if (!image.fits(QEMU_IMG, room)) {
@@ -70,9 +72,15 @@ final class Transfer {
         what.addAll(image.upTo(room));
         what.add(uri);
         long bytes = Math.min(image.bytes(), room);
+        Optional<SnapshotName> saved =
+                guard.prepare("import", options, () -> image.check(QEMU_IMG));
         long begun = System.nanoTime();
-        copy(bytes, what);
-        return report("imported", file, image.format(), bytes, begun);
+        try {
+            copy(bytes, what);
+        } catch (StorageException e) {
+            throw guard.partial(e, "imported", saved);
+        }
+        return report("imported", file, image.format(), bytes, begun, saved);
     }
 
     /** Writes the volume to an image; an earlier one stays until that is whole. */
@@ -82,7 +90,7 @@ final class Transfer {
         NewImage.write(
                 DiskImage.located(file),
                 target -> copy(bytes, List.of("-f", "raw", "-O", format, uri, target.toString())));
-        return report("exported", file, format, bytes, begun);
+        return report("exported", file, format, bytes, begun, Optional.empty());
     }
 
     private void copy(long bytes, List<String> what) {
@@ -102,13 +110,20 @@ final class Transfer {
                 arguments.toArray(String[]::new));
     }
 
-    private TransferReport report(String done, Path file, String format, long bytes, long begun) {
+    private TransferReport report(
+            String done,
+            Path file,
+            String format,
+            long bytes,
+            long begun,
+            Optional<SnapshotName> saved) {
         return new TransferReport(
                 done,
                 view.volume().name(),
                 file.toString(),
                 format,
                 bytes,
-                (System.nanoTime() - begun) / 1e9);
+                (System.nanoTime() - begun) / 1e9,
+                saved.map(SnapshotName::toString));
     }
 }

@@ -289,7 +289,12 @@ final class VolumeCommands {
         session.print(session.converse(metadata -> new Unpublication(metadata, name).run(node)));
     }
 
-    @Command(name = "import", description = "Writes a disk image to a volume, from its start.")
+    @Command(
+            name = "import",
+            description = {
+                "Writes a disk image to a volume, from its start.",
+                "If the volume has data, the image is read first, and a snapshot keeps the old content."
+            })
     void importImage(
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "FILE") Path file,
@@ -300,8 +305,13 @@ final class VolumeCommands {
                                 "raw, qcow2, vmdk, vhdx, vdi, vpc or another of qemu-img.",
                                 "Recognised unless given; raw if no other fits."
                             })
-                    Optional<String> format) {
-        session.print(transfer(name).in(file, format));
+                    Optional<String> format,
+            @Mixin OverwriteOptions options) {
+        Warnings warnings = new Warnings(session, progress);
+        session.print(
+                transfer(name)
+                        .in(file, format, new OverwriteGuard(session, name, warnings), options));
+        warnings.succeeded();
     }
 
     @Command(name = "export", description = "Writes a volume to a disk image.")

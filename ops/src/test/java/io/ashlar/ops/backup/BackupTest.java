@@ -14,7 +14,6 @@ import io.ashlar.metadata.model.SnapshotRow;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +62,7 @@ class BackupTest {
     @Test
     void isTrustedBeyondTheSmallestEarlierSizeOnlyOnceItIsRepaired() {
         BackupMap map = new BackupMap();
-        map.parts().put(3, new BackupMap.Part(BACKUP.map(), Set.of("data/packs/b"), 1));
+        map.parts().put(3, new BackupMap.Part(BACKUP.map(), List.of("data/packs/b"), 1));
         byte[] before = map.bytes();
         assertEquals(4096, BackupMap.read(before).completeBelow(8192, 4096));
 

@@ -50,13 +50,13 @@ class PruningTest {
         objects = new DirectoryStore(directory);
         store = new VolumeStore(objects, "db", KEY, new PlainCompression());
         backups = new Backups(objects, KEY, new PlainCompression());
-        store.label(false);
+        StoreLabel.expected(store).write(store);
     }
 
     /** Writes some runs of blocks, as a client would, and saves what changed. */
     private void backUp(int changes) {
         BackupMap map =
-                made.isEmpty() ? new BackupMap() : store.map(store.backup(Optional.empty()));
+                made.isEmpty() ? new BackupMap() : store.map(backups.find("db", Optional.empty()));
         try (NewPacks packs = new NewPacks(store)) {
             Map<Integer, Leaf> leaves = new HashMap<>();
             map.parts().forEach((part, at) -> leaves.put(part, store.leaf(at.place())));
@@ -86,7 +86,7 @@ class PruningTest {
                             "",
                             false,
                             root);
-            store.add(backup);
+            new Root(backup, Root.Extension.NONE).write(store, store.root(backup.name()));
             made.add(backup);
             saved.put(backup.name(), volume.clone());
         }
@@ -132,7 +132,7 @@ class PruningTest {
     }
 
     private void checkAll(int count) {
-        List<Backup> left = store.backups();
+        List<Backup> left = backups.list(Optional.of("db"));
         assertEquals(count, left.size());
         Map<Place, byte[]> chunks = new HashMap<>();
         for (Backup backup : left) {
@@ -149,7 +149,7 @@ class PruningTest {
             long before = stored();
             Backups.Pruned pruned = backups.prune("db", 3);
             assertEquals(before - stored(), pruned.bytes());
-            List<Backup> left = store.backups();
+            List<Backup> left = backups.list(Optional.of("db"));
             checkAll(Math.min(day + 1, 3));
             long later = left.stream().skip(1).mapToLong(Backup::sent).sum();
             long most = 2 * (left.getFirst().data() + later);
@@ -194,6 +194,7 @@ class PruningTest {
         backUp(0);
         backups.prune("db", 1);
         checkAll(1);
-        assertTrue(Arrays.equals(volume, read(store.backup(Optional.empty()), new HashMap<>())));
+        assertTrue(
+                Arrays.equals(volume, read(backups.find("db", Optional.empty()), new HashMap<>())));
     }
 }

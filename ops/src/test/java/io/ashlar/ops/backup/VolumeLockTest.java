@@ -3,6 +3,7 @@ package io.ashlar.ops.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.ErrorCode;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -29,13 +31,17 @@ class VolumeLockTest {
     @Test
     void isRenewedAgainAfterTheStoreFailedOnce() throws InterruptedException {
         CountDownLatch attempts = new CountDownLatch(2);
+        Thread taker = Thread.currentThread();
         ObjectStore objects =
                 new ForwardingStore(new DirectoryStore(directory)) {
                     @Override
                     public void write(String name, byte[] bytes) {
-                        attempts.countDown();
-                        if (attempts.getCount() > 0) {
-                            throw new StorageException(ErrorCode.UNAVAILABLE, "away for a moment");
+                        if (!Thread.currentThread().equals(taker)) {
+                            attempts.countDown();
+                            if (attempts.getCount() > 0) {
+                                throw new StorageException(
+                                        ErrorCode.UNAVAILABLE, "away for a moment");
+                            }
                         }
                         super.write(name, bytes);
                     }
@@ -67,15 +73,115 @@ class VolumeLockTest {
         }
     }
 
+    private static void awaitTaken(BufferedReader said) throws IOException {
+        String line = said.readLine();
+        while (line != null && !line.equals("taken")) {
+            line = said.readLine(); // what the log says of itself
+        }
+        assertEquals("taken", line);
+    }
+
+    @Test
+    void ofAKilledProcessOnThisMachineIsTakenOverAtOnce() throws IOException, InterruptedException {
+        VolumeStore store =
+                new VolumeStore(
+                        new DirectoryStore(directory),
+                        "db",
+                        Optional.empty(),
+                        new PlainCompression());
+        Process holder = start("unlimited", Holder.class);
+        try (BufferedReader said = holder.inputReader()) {
+            awaitTaken(said);
+            assertHeld(store);
+        } finally {
+            holder.destroyForcibly().waitFor();
+        }
+        VolumeLock.take(store).close();
+        assertEquals(List.of(), store.objects().list("db/"));
+    }
+
+    private static void assertHeld(VolumeStore store) {
+        assertEquals(
+                ErrorCode.HELD,
+                assertThrows(StorageException.class, () -> VolumeLock.take(store)).code());
+    }
+
+    private static VolumeStore as(LockOwner owner, MemoryStore objects, InstantSource clock) {
+        return new VolumeStore(
+                objects,
+                "db",
+                Optional.empty(),
+                new PlainCompression(),
+                new Environment(1, InlineExecutor::new, clock, owner, _ -> {}));
+    }
+
+    @Test
+    void expiresByTheStoresClockAndItsHolderNotices() {
+        MemoryStore objects = new MemoryStore();
+        VolumeStore fastClock =
+                as(
+                        ModelBackups.ANONYMOUS,
+                        objects,
+                        InstantSource.offset(objects, Duration.ofHours(5)));
+        try (VolumeLock first = VolumeLock.take(as(ModelBackups.ANONYMOUS, objects, objects))) {
+            objects.advance(Duration.ofMinutes(14));
+            assertHeld(fastClock);
+            first.check();
+            objects.advance(Duration.ofMinutes(2));
+            VolumeLock.take(fastClock).close();
+            assertEquals(
+                    ErrorCode.CONFLICT, assertThrows(StorageException.class, first::check).code());
+        }
+    }
+
+    @Test
+    void ofAJobPassesToItsNextRunnerButNotBack() {
+        MemoryStore objects = new MemoryStore();
+        VolumeStore deposed = as(ModelBackups.ANONYMOUS.forJob("nightly", 1), objects, objects);
+        try (VolumeLock first = VolumeLock.take(deposed)) {
+            assertHeld(as(ModelBackups.ANONYMOUS.forJob("hourly", 2), objects, objects));
+            try (VolumeLock second =
+                    VolumeLock.take(
+                            as(ModelBackups.ANONYMOUS.forJob("nightly", 2), objects, objects))) {
+                assertThrows(StorageException.class, first::check);
+                assertHeld(deposed);
+                second.check();
+            }
+        }
+    }
+
+    @Test
+    void ofAnEarlierReleaseIsRespected() {
+        MemoryStore objects = new MemoryStore();
+        objects.write("db/lock", new byte[36]);
+        VolumeStore store = as(ModelBackups.ANONYMOUS, objects, objects);
+        assertHeld(store);
+        assertEquals(List.of("db/lock"), objects.names(""));
+        objects.advance(Duration.ofMinutes(15));
+        VolumeLock.take(store).close();
+    }
+
+    @Test
+    void isRefusedToAClockThatIsYearsOff() {
+        MemoryStore objects = new MemoryStore();
+        VolumeStore store =
+                as(
+                        ModelBackups.ANONYMOUS,
+                        objects,
+                        InstantSource.offset(objects, Duration.ofDays(2000)));
+        StorageException refused =
+                assertThrows(StorageException.class, () -> VolumeLock.take(store));
+        assertTrue(
+                String.valueOf(refused.getMessage()).contains("clock says 2031"),
+                refused.getMessage());
+        assertEquals(List.of(), objects.names(""));
+    }
+
     @Test
     void isReleasedIfTheProcessIsToldToEnd() throws IOException, InterruptedException {
         Process holder = start("unlimited", Holder.class);
         try (BufferedReader said = holder.inputReader()) {
-            String line = said.readLine();
-            while (line != null && !line.equals("taken")) {
-                line = said.readLine(); // what the log says of itself
-            }
-            assertEquals("taken", line);
+            awaitTaken(said);
             assertTrue(Files.exists(directory.resolve("db/lock")));
             holder.toHandle().destroy(); // that of a Process would close what it prints to
             assertTrue(holder.waitFor(1, TimeUnit.MINUTES));

@@ -12,13 +12,16 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -154,6 +157,110 @@ class BackupIT {
         fails("1 of 1 backups are damaged", "verify");
         fails("is damaged at", "restore", "db", "--to", "copy");
         assertFalse(cluster.ashlar("volume", "list").contains("copy"));
+    }
+
+    @Test
+    void aVolumeIsOverwrittenOnlyByAReadableBackupAndKeepsASnapshot() throws IOException {
+        backup("create", "db");
+        io("db", "write -P 9 0 1M", "flush");
+        Path pack = largestPack();
+        Path away = Files.move(pack, directory.resolve("away"));
+        fails("volume 'db' is unchanged", "restore", "db", "--overwrite");
+        io("db", "read -P 9 0 1M", "read -P 1 1M 7M");
+        Files.move(away, pack);
+        String before = backup("restore", "db", "--overwrite").get("before").asText();
+        io("db", "read -P 1 0 8M");
+        cluster.ashlar("snapshot", "clone", before, "old");
+        io("old", "read -P 9 0 1M");
+    }
+
+    @Test
+    void anImportChecksItsImageAndKeepsASnapshotOfData() throws IOException {
+        Path raw =
+                Files.write(
+                        directory.resolve("image.raw"),
+                        "x".repeat(1 << 20).getBytes(StandardCharsets.US_ASCII));
+        Path image = directory.resolve("image.qcow2");
+        Program.run(LIMIT, "qemu-img", "convert", "-O", "qcow2", raw.toString(), image.toString());
+        Path truncated =
+                Files.write(
+                        directory.resolve("truncated.qcow2"),
+                        Arrays.copyOf(Files.readAllBytes(image), 600_000));
+        String said = cluster.ashlarFails("volume", "import", "db", truncated.toString());
+        assertTrue(said.contains("damaged or truncated"), said);
+        io("db", "read -P 1 0 8M");
+        said = cluster.ashlar("volume", "import", "db", image.toString());
+        assertTrue(said.contains("the old content is in db@until-import-"), said);
+        io("db", "read -P 120 0 1M", "read -P 1 1M 7M");
+        cluster.ashlar("volume", "create", "empty", "--size", "1MiB");
+        cluster.ashlar("volume", "import", "empty", image.toString());
+        assertFalse(cluster.ashlar("snapshot", "list").contains("empty@"));
+    }
+
+    @Test
+    void aVolumeWithAClientIsOverwrittenOnlyByForce() {
+        backup("create", "db");
+        BulkExport export =
+                new BulkExport(
+                        List.of(cluster.nbd("server-1")),
+                        "db",
+                        Optional.empty(),
+                        () -> {},
+                        BulkExport.PATIENCE);
+        try (BulkClient client = BulkClient.attach(export, List.of())) {
+            client.write(0, new byte[] {9}, 0, 1);
+            fails("detach its clients", "restore", "db", "--overwrite");
+            assertEquals(9, client.read(0, 1)[0]);
+            assertTrue(
+                    backup("restore", "db", "--overwrite", "--force", "--no-snapshot")
+                            .get("before")
+                            .isNull());
+            assertEquals(1, client.read(0, 1)[0]);
+        }
+    }
+
+    @Test
+    void aDamagedBackupIsSalvagedWithoutAClusterAndThenRepaired() throws IOException {
+        fails("nothing was verified", "verify");
+        cluster.ashlar("snapshot", "create", "db@first");
+        backup("create", "db@first");
+        fails("no backup of volume 'bd'", "verify", "bd");
+        Path pack = largestPack();
+        byte[] bytes = Files.readAllBytes(pack);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(pack, bytes);
+
+        Path image = directory.resolve("image");
+        String[] restore =
+                words("restore", "db", "--to-file", image.toString(), "--skip-unreadable");
+        String said =
+                Program.runToFailure(
+                        LIMIT,
+                        Stream.concat(Stream.of("bin/ashlar", "--metadata", ""), Stream.of(restore))
+                                .toArray(String[]::new));
+        assertTrue(said.contains((201 * 1024 - 256) * 1024 + " ") && said.contains("256KiB"), said);
+        assertEquals(256 << 20, Files.size(image));
+        checkImage(image, "read -P 1 0 8M", "read -P 2 200M 768k", "read -P 0 205568k 256k");
+
+        JsonNode repair = backup("repair", "db");
+        assertEquals("[\"first\"]", repair.get("repaired").toString());
+        fails("exists", "restore", "db@first", "--to-file", image.toString());
+        backup("restore", "db@first", "--to-file", image.toString(), "--overwrite");
+        checkImage(image, "read -P 1 0 8M", "read -P 2 200M 1M");
+
+        assertEquals(
+                "[\"first\"]",
+                backup("prune", "db", "--keep-daily", "1", "--dry-run").get("deleted").toString());
+        backup("delete", "db@first");
+        assertEquals(repair.get("created"), backup("verify").at("/backups/0/name"));
+    }
+
+    private static void checkImage(Path image, String... commands) {
+        for (String command : commands) {
+            String said =
+                    Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, image.toString());
+            assertFalse(said.contains("verification failed"), said);
+        }
     }
 
     /** Where a file may have 8 MiB, the store takes a part of the backup and then no more. */

@@ -83,7 +83,10 @@ final class ReleasedData {
         VOLUMES.forEach(volume -> cluster.awaitInSync(volume, LIMIT));
     }
 
-    /** This build restores the old backups, continues their chain, and changes the old volumes. */
+    /**
+     * This build restores the old backups, continues and prunes their chain, and changes the old
+     * volumes.
+     */
     void useAfterUpgrade() throws IOException {
         assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());
         cluster.ashlar(backup("restore", "base@second", "--to", "restored"));
@@ -98,6 +101,11 @@ final class ReleasedData {
         cluster.ashlar(backup("restore", "base", "--to", "continued"));
         copyImage("base", "continued");
         cluster.ashlar(backup("verify"));
+        cluster.ashlar(backup("prune", "base", "--keep", "1"));
+        cluster.ashlar(backup("restore", "base", "--to", "pruned"));
+        copyImage("base", "pruned");
+        String verified = cluster.releasedAshlar(backup("verify", "base"));
+        assertEquals(1, verified.lines().filter(line -> line.endsWith("sound")).count(), verified);
 
         cluster.ashlar("snapshot", "delete", "base@second", "--yes");
         images.remove("base@second");

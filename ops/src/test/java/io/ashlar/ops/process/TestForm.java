@@ -4,11 +4,12 @@ package io.ashlar.ops.process;
  * Chooses between the short form of a long test, which CI runs, and its full form, which {@code
  * -Dashlar.full=true} selects. The forms differ in rounds or cases, never in assertions.
  */
-final class TestForm {
+public final class TestForm {
 
     private TestForm() {}
 
-    static <T> T choose(T inShortForm, T inFullForm) {
+    /** The value for the form that runs. */
+    public static <T> T choose(T inShortForm, T inFullForm) {
         return Boolean.getBoolean("ashlar.full") ? inFullForm : inShortForm;
     }
 }

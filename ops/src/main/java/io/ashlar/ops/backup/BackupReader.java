@@ -1,0 +1,138 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import java.util.regex.Pattern;
+
+/**
+ * Verifies and restores the backups of one volume. It takes no lock and needs no writable store. A
+ * pruning may therefore move or delete a backup while it is read, which is not damage.
+ */
+final class BackupReader {
+    private static final Pattern DATED =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d-\\d\\d-\\d\\dZ");
+
+    private final VolumeStore store;
+
+    BackupReader(VolumeStore store) {
+        this.store = store;
+    }
+
+    /** The backup with this name, or the newest. */
+    Backup find(Optional<String> name) {
+        Roots roots = Roots.read(store);
+        return name.map(wanted -> named(roots, VolumeStore.checked(wanted)))
+                .orElseGet(() -> newest(roots));
+    }
+
+    private Backup named(Roots roots, String name) {
+        for (Backups.Unreadable root : roots.unreadable()) {
+            if (root.name().equals(name)) {
+                throw new StorageException(ErrorCode.CORRUPT, root.description());
+            }
+        }
+        return roots.named(name)
+                .map(Root::backup)
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "there is no backup '%s@%s'".formatted(store.volume(), name)));
+    }
+
+    private Backup newest(Roots roots) {
+        if (roots.readable().isEmpty()) {
+            throw roots.unreadable().isEmpty()
+                    ? Roots.noBackup(store.volume())
+                    : new StorageException(
+                            ErrorCode.CORRUPT, roots.unreadable().getLast().description());
+        }
+        Backup newest = roots.readable().getLast().backup();
+        String readable =
+                "the newest readable backup is '%s@%s'".formatted(store.volume(), newest.name());
+        for (Backups.Unreadable root : roots.unreadable()) {
+            if (DATED.matcher(root.name()).matches()
+                    && root.name()
+                                    .compareTo(
+                                            Backups.nameAt(Instant.ofEpochMilli(newest.atMillis())))
+                            > 0) {
+                throw new StorageException(
+                        ErrorCode.CORRUPT,
+                        "%s; %s: name it to use it".formatted(root.description(), readable));
+            }
+            store.warn(root.description() + "; " + readable);
+        }
+        if (Roots.byIdentity(roots.readable()).size() > 1) {
+            store.warn(
+                    "several volumes have had the name '%s'; the newest backup is of the last one"
+                            .formatted(store.volume()));
+        }
+        return newest;
+    }
+
+    /** The backup as the store has it now; empty if it was deleted. */
+    private Optional<Backup> current(Backup backup) {
+        return Roots.read(store, backup.name(), true)
+                .filter(root -> root.isVersionOf(backup))
+                .map(Root::backup);
+    }
+
+    /** Leaves out the backups that were deleted while it ran. */
+    List<Backups.Checked> verify(List<Backup> backups) {
+        List<Backups.Checked> results = new ArrayList<>();
+        for (Backups.Checked checked : new Verification(store).run(backups)) {
+            Optional<Backup> now =
+                    checked.damage().isEmpty()
+                            ? Optional.of(checked.backup())
+                            : current(checked.backup());
+            if (now.isEmpty()) {
+                store.warn(
+                        "backup '%s@%s' was deleted while it was verified"
+                                .formatted(store.volume(), checked.backup().name()));
+            } else if (now.get().equals(checked.backup())) {
+                results.add(checked);
+            } else {
+                results.addAll(verify(List.of(now.get())));
+            }
+        }
+        StoredPacks.markUnreadable(store);
+        return results;
+    }
+
+    /** Returns the ranges that were skipped. */
+    List<Backups.Skipped> restore(
+            Backup backup, RestoreTarget target, boolean skipUnreadable, DoubleConsumer progress) {
+        int known = store.unreadablePacks().size();
+        List<Backups.Skipped> skipped;
+        try {
+            skipped = new Restoration(store, backup, target, skipUnreadable, progress).run();
+        } catch (StorageException e) {
+            if (store.unreadablePacks().size() == known) {
+                throw e; // the target or the store as a whole has failed
+            }
+            return restore(moved(backup).orElseThrow(() -> e), target, skipUnreadable, progress);
+        }
+        return skipped.isEmpty()
+                ? skipped
+                : moved(backup)
+                        .map(now -> restore(now, target, skipUnreadable, progress))
+                        .orElse(skipped);
+    }
+
+    /** After a failed read: the backup with its new map, or empty if it is really damaged. */
+    private Optional<Backup> moved(Backup backup) {
+        Backup now =
+                current(backup)
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.NOT_FOUND,
+                                        "backup '%s@%s' was deleted while it was restored"
+                                                .formatted(store.volume(), backup.name())));
+        StoredPacks.markUnreadable(store);
+        return Optional.of(now).filter(_ -> !now.equals(backup));
+    }
+}

@@ -1,0 +1,77 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.block.Blocks;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Collects ordered runs of changed bytes into one set of blocks for each part. One thread. */
+final class ChangesByPart {
+    /**
+     * The changed blocks of one part.
+     *
+     * @param data blocks that have data now
+     * @param zeros blocks that are zeros now
+     */
+    record Changes(int part, BitSet data, BitSet zeros) {
+        Changes(int part) {
+            this(part, new BitSet(), new BitSet());
+        }
+    }
+
+    private final NavigableSet<Integer> required;
+    private final Consumer<Changes> use;
+    private Optional<Changes> current = Optional.empty();
+
+    /**
+     * A collector.
+     *
+     * @param required parts that are passed on even if nothing in them has changed
+     * @param use receives the parts in order
+     */
+    ChangesByPart(Collection<Integer> required, Consumer<Changes> use) {
+        this.required = new TreeSet<>(required);
+        this.use = use;
+    }
+
+    void add(SnapshotSource.Changed run) {
+        add(run, 0, Long.MAX_VALUE);
+    }
+
+    /** Adds what lies between two offsets of a run. */
+    void add(SnapshotSource.Changed run, long from, long to) {
+        long at = Math.max(run.offset(), from) / Blocks.SIZE;
+        long end = Blocks.covering(Math.min(run.end(), to));
+        while (at < end) {
+            Changes changes = advanceTo((int) (at / Leaf.BLOCKS));
+            int first = (int) (at % Leaf.BLOCKS);
+            int count = (int) Math.min(end - at, Leaf.BLOCKS - first);
+            (run.data() ? changes.data : changes.zeros).set(first, first + count);
+            at += count;
+        }
+    }
+
+    private Changes advanceTo(int part) {
+        if (current.isEmpty() || current.get().part != part) {
+            passOnBelow(part);
+            required.remove(part);
+            current = Optional.of(new Changes(part));
+        }
+        return current.orElseThrow();
+    }
+
+    private void passOnBelow(int part) {
+        current.ifPresent(use);
+        current = Optional.empty();
+        while (!required.isEmpty() && required.first() < part) {
+            use.accept(new Changes(required.removeFirst()));
+        }
+    }
+
+    void finish() {
+        passOnBelow(Integer.MAX_VALUE);
+    }
+}

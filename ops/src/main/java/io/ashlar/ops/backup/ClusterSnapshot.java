@@ -1,0 +1,53 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.attach.BulkClient;
+import java.io.Reader;
+import java.util.function.Consumer;
+
+/** A snapshot that is read from a cluster's servers. */
+record ClusterSnapshot(ClusterId cluster, SnapshotSource source) implements BackupSource {
+    @Override
+    public String volume() {
+        return source.volume().volume().name();
+    }
+
+    @Override
+    public boolean encrypted() {
+        return source.volume().volume().policy().key().isPresent();
+    }
+
+    @Override
+    public SnapshotRow snapshot() {
+        return source.snapshot();
+    }
+
+    @Override
+    public void data(long from, long end, Consumer<SnapshotSource.Changed> use) {
+        source.data(from, end, use);
+    }
+
+    @Override
+    public void changes(
+            SnapshotMark since, long earlierBytes, Consumer<SnapshotSource.Changed> use) {
+        source.changes(since, earlierBytes, use);
+    }
+
+    @Override
+    public Reader open() {
+        BulkClient client = source.open();
+        return new Reader() {
+            @Override
+            public byte[] read(long offset, int length) {
+                return client.read(offset, length);
+            }
+
+            @Override
+            public void close() {
+                client.close();
+            }
+        };
+    }
+}

@@ -1,0 +1,135 @@
+package io.ashlar.ops.backup;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The objects of a volume that nothing needs. Kept backups need their packs. So do the checkpoint
+ * of an interrupted backup and a pending root, because the command that wrote them may still be
+ * running and write its root at any time.
+ */
+final class Garbage {
+
+    private final VolumeStore store;
+    private final StoredPacks packs;
+    private final Set<String> needed = new HashSet<>();
+    private final Set<String> pinned = new HashSet<>();
+    private final List<Root> intact = new ArrayList<>();
+    private final List<String> obsolete = new ArrayList<>();
+    private final List<String> unreadable = new ArrayList<>();
+
+    /**
+     * Finds the garbage.
+     *
+     * @param roots as they were before any was deleted
+     * @param deleted the names of the backups that are not kept
+     */
+    Garbage(VolumeStore store, Roots roots, Set<String> deleted) {
+        this.store = store;
+        this.packs = StoredPacks.list(store);
+        List<Root> kept =
+                roots.readable().stream().filter(root -> !deleted.contains(root.name())).toList();
+        roots.unreadable().stream()
+                .map(Backups.Unreadable::name)
+                .filter(name -> !deleted.contains(name))
+                .forEach(unreadable::add);
+        kept.forEach(this::keep);
+        pin(store.checkpoints(), checkpoint -> !roots.supersede(checkpoint));
+        pin(
+                store.pendingRoots(),
+                pending -> kept.stream().anyMatch(root -> root.isVersionOf(pending.backup())));
+        for (String directory : List.of(store.roots(), store.checkpoints(), store.pendingRoots())) {
+            store.objects()
+                    .list(directory + DirectoryStore.TEMPORARY)
+                    .forEach(entry -> obsolete.add(entry.name()));
+        }
+    }
+
+    private void keep(Root root) {
+        Optional<BackupMap> map = store.mapIfReadable(root.backup());
+        if (map.isEmpty()) {
+            unreadable.add(root.name());
+        } else if (packs.unusable(root.backup().map(), map.get()).isEmpty()) {
+            intact.add(root);
+            addPacks(root, map.get(), needed);
+        } else {
+            addPacks(root, map.get(), pinned);
+        }
+    }
+
+    private void pin(String directory, Predicate<Root> live) {
+        List<String> objects = NewPacks.listByCommands(store, directory);
+        Map<String, Root> roots = Root.readAll(store, objects);
+        for (String object : objects) {
+            Root root = roots.get(object);
+            if (root != null && live.test(root)) {
+                store.mapIfReadable(root.backup()).ifPresent(map -> addPacks(root, map, pinned));
+            } else {
+                obsolete.add(object);
+            }
+        }
+    }
+
+    private static void addPacks(Root root, BackupMap map, Set<String> to) {
+        to.addAll(map.packs());
+        to.add(root.backup().map().pack());
+    }
+
+    private boolean isNeeded(String pack) {
+        return needed.contains(pack) || pinned.contains(pack);
+    }
+
+    /** Kept backups whose root or map cannot be read. While there is one, no pack is garbage. */
+    List<String> unreadable() {
+        return unreadable;
+    }
+
+    /** The kept backups that lack nothing, the oldest first. */
+    List<Root> intact() {
+        return intact;
+    }
+
+    /** The sizes of the packs that only {@link #intact} backups need. */
+    Map<String, Long> movable() {
+        Map<String, Long> sizes = new HashMap<>();
+        needed.stream()
+                .filter(pack -> !pinned.contains(pack))
+                .forEach(pack -> sizes.put(pack, size(pack)));
+        return sizes;
+    }
+
+    private List<String> deadPacks() {
+        return unreadable.isEmpty()
+                ? packs.sizes().keySet().stream().filter(pack -> !isNeeded(pack)).sorted().toList()
+                : List.of();
+    }
+
+    private long size(String pack) {
+        return packs.sizes().getOrDefault(pack, 0L);
+    }
+
+    long bytes() {
+        return deadPacks().stream().mapToLong(this::size).sum();
+    }
+
+    /**
+     * Deletes the garbage, after the caller has deleted the roots. The lock is checked after
+     * everything was listed and before any pack goes. A later holder of the lock can therefore only
+     * build on what was kept here, however long this command is paused.
+     */
+    void delete(VolumeLock lock) {
+        if (!unreadable.isEmpty()) {
+            return;
+        }
+        lock.check();
+        obsolete.forEach(store.objects()::delete);
+        store.objects().deleteAll(deadPacks());
+        store.objects().deleteAll(packs.markersExcept(this::isNeeded));
+    }
+}

@@ -1,0 +1,153 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.block.Blocks;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Turns the map of an earlier backup into that of a snapshot, part by part. It uploads the blocks
+ * that have changed, and those whose pack is missing or damaged. One thread, which reads and
+ * compresses on many.
+ */
+final class MapUpdate implements AutoCloseable {
+    /** Is told after each chunk that the map is complete below a block. */
+    interface Listener {
+        /** {@code leaf} is the part's map so far; {@code endBlock} counts from the part's start. */
+        void saved(int part, Leaf leaf, int endBlock);
+    }
+
+    /** 256 KiB: large enough to compress well, and small enough to read for one block. */
+    private static final int CHUNK_BLOCKS = 64;
+
+    private static final int CHUNKS_IN_FLIGHT = 48;
+    private static final int LEAVES_IN_FLIGHT = 8;
+
+    /** A part's map without the blocks that are zeros now, and the blocks to upload. */
+    private record Work(int part, Leaf leaf, BitSet upload) {}
+
+    private final VolumeStore store;
+    private final BackupSource source;
+    private final BackupSource.Reader reader;
+    private final BackupMap map;
+    private final Set<String> unusable;
+    private final NewPacks packs;
+    private final Listener listener;
+    private final Ahead<Work> leaves;
+    private final Ahead<Runnable> chunks;
+
+    MapUpdate(
+            VolumeStore store,
+            BackupSource source,
+            BackupMap map,
+            Set<String> unusable,
+            NewPacks packs,
+            Listener listener) {
+        this.store = store;
+        this.source = source;
+        this.reader = source.open();
+        this.map = map;
+        this.unusable = unusable;
+        this.packs = packs;
+        this.listener = listener;
+        this.leaves = store.ahead(LEAVES_IN_FLIGHT, this::upload);
+        this.chunks = store.ahead(CHUNKS_IN_FLIGHT, Runnable::run);
+    }
+
+    /**
+     * Applies the changes of a part. Parts come in order, and include all that use an unusable
+     * pack.
+     */
+    void add(ChangesByPart.Changes changes) {
+        Optional<BackupMap.Part> before = Optional.ofNullable(map.parts().get(changes.part()));
+        leaves.add(() -> prepare(changes, before));
+    }
+
+    private Work prepare(ChangesByPart.Changes changes, Optional<BackupMap.Part> before) {
+        int part = changes.part();
+        BitSet upload = changes.data();
+        if (before.isPresent() && unusable.contains(before.get().place().pack())) {
+            ChangesByPart all = new ChangesByPart(List.of(), found -> upload.or(found.data()));
+            source.data(
+                    part * Leaf.BYTES,
+                    Math.min((part + 1) * Leaf.BYTES, source.snapshot().sizeBytes()),
+                    all::add);
+            all.finish();
+            return new Work(part, new Leaf(), upload);
+        }
+        Leaf leaf = before.map(old -> store.leaf(old.place())).orElseGet(Leaf::new);
+        Span.of(changes.zeros()).forEach(span -> leaf.clear(span.first(), span.count()));
+        upload.or(leaf.blocksIn(unusable));
+        return new Work(part, leaf, upload);
+    }
+
+    private void upload(Work work) {
+        List<Span> chunk = new ArrayList<>();
+        int free = CHUNK_BLOCKS;
+        for (Span span : Span.of(work.upload)) {
+            int first = span.first();
+            int end = first + span.count();
+            while (first < end) {
+                int count = Math.min(end - first, free);
+                chunk.add(new Span(first, count));
+                first += count;
+                free -= count;
+                if (free == 0) {
+                    upload(work, List.copyOf(chunk));
+                    chunk.clear();
+                    free = CHUNK_BLOCKS;
+                }
+            }
+        }
+        if (!chunk.isEmpty()) {
+            upload(work, chunk);
+        }
+        chunks.add(() -> () -> packs.put(map, work.part, work.leaf));
+    }
+
+    private void upload(Work work, List<Span> spans) {
+        chunks.add(() -> {
+            byte[] compressed = store.form().compress(read(work.part, spans));
+            return () -> record(work, spans, packs.data(compressed));
+        });
+    }
+
+    private byte[] read(int part, List<Span> spans) {
+        byte[] all = new byte[spans.stream().mapToInt(Span::count).sum() * Blocks.SIZE];
+        int to = 0;
+        for (Span span : spans) {
+            long offset = part * Leaf.BYTES + (long) span.first() * Blocks.SIZE;
+            int length =
+                    (int)
+                            Math.min(
+                                    (long) span.count() * Blocks.SIZE,
+                                    source.snapshot().sizeBytes() - offset);
+            System.arraycopy(reader.read(offset, length), 0, all, to, length);
+            to += span.count() * Blocks.SIZE;
+        }
+        return all;
+    }
+
+    private void record(Work work, List<Span> spans, Place chunk) {
+        int index = 0;
+        for (Span span : spans) {
+            work.leaf.put(span.first(), new Leaf.Piece(span.count(), chunk, index));
+            index += span.count();
+        }
+        listener.saved(work.part, work.leaf, spans.getLast().first() + spans.getLast().count());
+    }
+
+    void finish() {
+        leaves.finish();
+        chunks.finish();
+    }
+
+    @Override
+    public void close() {
+        leaves.close();
+        chunks.close();
+        reader.close();
+    }
+}

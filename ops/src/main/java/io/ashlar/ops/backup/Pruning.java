@@ -1,0 +1,161 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Deletes backups of one volume, and then the packs that nothing needs. One thread. */
+final class Pruning {
+    private final VolumeStore store;
+
+    Pruning(VolumeStore store) {
+        this.store = store;
+    }
+
+    /**
+     * Deletes the backups that have expired, and moves live blocks out of mostly dead packs.
+     *
+     * @param scope selects the backups to which the retention applies
+     */
+    Backups.Pruned prune(Retention retention, Function<Roots, List<Root>> scope, boolean dryRun) {
+        if (retention.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "the retention keeps no backup: it must keep at least one");
+        }
+        requireBackups();
+        if (dryRun) {
+            Roots roots = Roots.read(store);
+            List<String> expired = expired(roots, retention, scope);
+            return new Backups.Pruned(
+                    expired, new Garbage(store, roots, Set.copyOf(expired)).bytes());
+        }
+        try (VolumeLock lock = VolumeLock.take(store)) {
+            Roots roots = Roots.read(store);
+            List<String> expired = expired(roots, retention, scope);
+            return new Backups.Pruned(expired, deleteAndRepack(lock, roots, expired));
+        } finally {
+            StoredPacks.markUnreadable(store);
+        }
+    }
+
+    /** Checked before the lock is taken, which would create a directory for a mistyped name. */
+    private void requireBackups() {
+        if (Roots.names(store).isEmpty()) {
+            throw Roots.noBackup(store.volume());
+        }
+    }
+
+    private List<String> expired(
+            Roots roots, Retention retention, Function<Roots, List<Root>> scope) {
+        if (roots.readable().isEmpty() && roots.unreadable().isEmpty()) {
+            throw Roots.noBackup(store.volume());
+        }
+        Expiry expiry =
+                new Expiry(
+                        retention,
+                        StoredPacks.list(store)::isIntact,
+                        store.environment().clock().instant());
+        return expiry.of(scope.apply(roots)).stream().map(Backup::name).toList();
+    }
+
+    /** Deleting comes first: repacking needs free space. Returns the bytes that were freed. */
+    private long deleteAndRepack(VolumeLock lock, Roots roots, List<String> expired) {
+        Garbage garbage = delete(lock, roots, expired);
+        if (!garbage.unreadable().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "deleted %d backups, but %s".formatted(expired.size(), spaceNotFreed(garbage)));
+        }
+        return garbage.bytes() + repack(lock, garbage.intact(), garbage.movable());
+    }
+
+    /** Returns the bytes that were freed. */
+    private long repack(VolumeLock lock, List<Root> roots, Map<String, Long> sizes) {
+        List<Backup> backups = roots.stream().map(Root::backup).toList();
+        if (!Repacking.pays(backups, sizes.values().stream().mapToLong(Long::longValue).sum())) {
+            return 0;
+        }
+        long written =
+                RootReplacement.run(
+                        store,
+                        lock,
+                        packs -> {
+                            Map<Backup, Place> maps =
+                                    new Repacking(store, backups, sizes).run(packs);
+                            return roots.stream()
+                                    .flatMap(root ->
+                                            Stream.ofNullable(maps.get(root.backup()))
+                                                    .map(root::at))
+                                    .toList();
+                        });
+        return written == 0 ? 0 : delete(lock, Roots.read(store), List.of()).bytes() - written;
+    }
+
+    /** Deletes one backup, even a damaged one. */
+    Backups.Pruned delete(String name) {
+        requireBackups();
+        try (VolumeLock lock = VolumeLock.take(store)) {
+            Roots roots = Roots.read(store);
+            if (!roots.contains(name)) {
+                throw new StorageException(
+                        ErrorCode.NOT_FOUND,
+                        "there is no backup '%s@%s'".formatted(store.volume(), name));
+            }
+            return new Backups.Pruned(List.of(name), freed(delete(lock, roots, List.of(name))));
+        }
+    }
+
+    /** Deletes what interrupted backups have sent. */
+    Backups.Pruned deleteUnfinished() {
+        if (store.objects().list(store.label()).isEmpty()) {
+            throw Roots.noBackup(store.volume());
+        }
+        try (VolumeLock lock = VolumeLock.take(store)) {
+            Roots roots = Roots.read(store);
+            List<String> checkpoints = NewPacks.listByCommands(store, store.checkpoints());
+            lock.check();
+            checkpoints.forEach(store.objects()::delete);
+            return new Backups.Pruned(List.of(), freed(delete(lock, roots, List.of())));
+        }
+    }
+
+    private long freed(Garbage garbage) {
+        if (!garbage.unreadable().isEmpty()) {
+            store.warn(spaceNotFreed(garbage));
+        }
+        return garbage.bytes();
+    }
+
+    private String spaceNotFreed(Garbage garbage) {
+        String backup = store.volume() + "@" + garbage.unreadable().getFirst();
+        return "no space was freed: backup '%s' is damaged, so it is unknown which packs it needs; remove it with 'ashlar backup delete %s'"
+                .formatted(backup, backup);
+    }
+
+    /**
+     * A second listing must agree with the first: a root that one of them omits would lose its
+     * packs.
+     */
+    private Garbage delete(VolumeLock lock, Roots roots, List<String> names) {
+        for (String name : names) {
+            lock.check();
+            store.objects().delete(store.root(name));
+        }
+        Garbage garbage = new Garbage(store, roots, Set.copyOf(names));
+        Set<String> expected = new TreeSet<>(roots.listed());
+        names.forEach(expected::remove);
+        if (!expected.equals(Set.copyOf(Roots.names(store)))) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "the store's list of the backups of '%s' changed unexpectedly, so no pack was deleted: try again"
+                            .formatted(store.volume()));
+        }
+        garbage.delete(lock);
+        return garbage;
+    }
+}

@@ -1,0 +1,214 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The backups under one volume name, as one listing of the store showed them.
+ *
+ * @param readable the backups of each volume together; the oldest volume and backup first
+ * @param unreadable those whose root is damaged
+ * @param listed the names of both, and of stray files that look like them
+ * @param labelled whether the store has an intact {@link StoreLabel} for them
+ */
+record Roots(
+        String volume,
+        List<Root> readable,
+        List<Backups.Unreadable> unreadable,
+        List<String> listed,
+        boolean labelled) {
+    private static final int IN_FLIGHT = 16;
+    private static final int MAX_ROOT_BYTES = 16 << 20;
+
+    /** Files that desktops, editors and people leave in a directory. */
+    private static final Pattern STRAY_NAME =
+            Pattern.compile("(?i).*\\.(db|ini|txt|md|html?|log|tmp|bak|part|json|xml)");
+
+    private static final Pattern TEXT = Pattern.compile("[\\p{Print}\\s]+");
+
+    /**
+     * Reads all roots. A lost or damaged label is tolerated if the key opens one of them.
+     *
+     * @throws StorageException {@code INVALID} if the key is wrong
+     */
+    static Roots read(VolumeStore store) {
+        Optional<StoreLabel> label = StoreLabel.read(store);
+        List<String> listed = names(store);
+        List<Root> readable = new ArrayList<>();
+        List<Backups.Unreadable> unreadable = new ArrayList<>();
+        try (Ahead<Runnable> reading = store.ahead(IN_FLIGHT, Runnable::run)) {
+            for (String name : listed) {
+                reading.add(() -> {
+                    try {
+                        Optional<Root> root = read(store, name, label.isPresent());
+                        return () -> root.ifPresent(readable::add);
+                    } catch (StorageException e) {
+                        if (!VolumeStore.isDamage(e)) {
+                            throw e;
+                        }
+                        return () ->
+                                unreadable.add(
+                                        new Backups.Unreadable(
+                                                store.volume(),
+                                                name,
+                                                String.valueOf(e.getMessage())));
+                    }
+                });
+            }
+            reading.finish();
+        }
+        boolean labelled = label.equals(Optional.of(StoreLabel.expected(store)));
+        if (!labelled && readable.isEmpty()) {
+            if (label.isPresent()) {
+                throw label.get().mismatch(store);
+            }
+            if (!unreadable.isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.CORRUPT,
+                        "%s is missing or damaged, and no backup of '%s' can be read: is --key right?"
+                                .formatted(store.label(), store.volume()));
+            }
+        }
+        return new Roots(
+                store.volume(), sorted(readable), List.copyOf(unreadable), listed, labelled);
+    }
+
+    /** The names of the objects that may be roots. */
+    static List<String> names(VolumeStore store) {
+        return store.objects().list(store.roots()).stream()
+                .filter(entry -> entry.bytes() <= MAX_ROOT_BYTES)
+                .map(entry -> entry.name().substring(store.roots().length()))
+                .filter(VolumeStore::isName)
+                .toList();
+    }
+
+    /**
+     * Reads one root; empty if the object is a stray file, or was deleted since it was listed. A
+     * root counts as damaged only if two attempts fail.
+     */
+    static Optional<Root> read(VolumeStore store, String name, boolean labelled) {
+        String object = store.root(name);
+        try {
+            return Optional.of(decode(store, name, store.objects().read(object)));
+        } catch (StorageException first) {
+            if (!VolumeStore.isDamage(first)) {
+                throw first;
+            }
+        }
+        if (store.objects().list(object).stream().noneMatch(entry -> entry.name().equals(object))) {
+            return Optional.empty();
+        }
+        byte[] bytes = store.objects().read(object);
+        return !PackForm.hasMagic(bytes) && (!labelled || isStray(name, bytes))
+                ? Optional.empty()
+                : Optional.of(decode(store, name, bytes));
+    }
+
+    /** A root under another name is reported as damaged, so that pruning keeps its packs. */
+    private static Root decode(VolumeStore store, String name, byte[] bytes) {
+        Root root = Root.decode(store.form(), store.root(name), bytes);
+        if (!root.name().equals(name)) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "the root of backup '%s' was renamed or copied to '%s'"
+                            .formatted(root.name(), name));
+        }
+        return root;
+    }
+
+    private static boolean isStray(String name, byte[] bytes) {
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        return STRAY_NAME.matcher(name).matches()
+                || (TEXT.matcher(text).matches() && !"ASHBACK1".startsWith(text));
+    }
+
+    /** Roots of earlier releases have no sequence number: only there the time decides. */
+    private static List<Root> sorted(List<Root> roots) {
+        Comparator<Root> made =
+                Comparator.comparingLong(Root::sequence)
+                        .thenComparingLong(root -> root.backup().atMillis());
+        return byIdentity(roots).stream()
+                .sorted(Comparator.comparing(group -> Collections.max(group, made), made))
+                .flatMap(group -> group.stream().sorted(Root.OLDEST_FIRST))
+                .toList();
+    }
+
+    static Collection<List<Root>> byIdentity(List<Root> roots) {
+        return roots.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                Root::identity, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    List<Root> of(Root.Identity identity) {
+        return readable.stream().filter(root -> root.identity().equals(identity)).toList();
+    }
+
+    /** The backups of the given cluster, or of the only one that has any. */
+    List<Root> ofCluster(Optional<String> cluster, Consumer<String> warnings) {
+        Set<String> others = clusters();
+        boolean found = cluster.map(others::remove).orElse(false);
+        if (others.isEmpty() || (cluster.isEmpty() && others.size() == 1)) {
+            return readable;
+        }
+        String ids = String.join(", ", others);
+        if (!found) {
+            throw new StorageException(
+                    ErrorCode.WRONG_CLUSTER,
+                    "the backups of '%s' in this store are of %s (%s), and nothing was deleted: check --store, or choose a cluster with --cluster ID"
+                            .formatted(
+                                    volume,
+                                    cluster.isPresent() ? "another cluster" : "several clusters",
+                                    ids));
+        }
+        warnings.accept(
+                "the backups of '%s' from another cluster (%s) are left alone: prune them with --cluster ID"
+                        .formatted(volume, ids));
+        return readable.stream().filter(root -> !others.contains(root.backup().cluster())).toList();
+    }
+
+    Optional<Root> named(String name) {
+        return readable.stream().filter(root -> root.name().equals(name)).findFirst();
+    }
+
+    boolean contains(String name) {
+        return named(name).isPresent()
+                || unreadable.stream().anyMatch(root -> root.name().equals(name));
+    }
+
+    /** The clusters that the backups name. */
+    Set<String> clusters() {
+        return readable.stream()
+                .map(root -> root.backup().cluster())
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    long nextSequence() {
+        return readable.stream().mapToLong(Root::sequence).max().orElse(0) + 1;
+    }
+
+    /** Whether a backup has been completed since this checkpoint's backup began. */
+    boolean supersede(Root checkpoint) {
+        return checkpoint.sequence() < nextSequence();
+    }
+
+    static StorageException noBackup(String volume) {
+        return new StorageException(
+                ErrorCode.NOT_FOUND, "there is no backup of volume '" + volume + "' in this store");
+    }
+}

@@ -1,0 +1,20 @@
+package io.ashlar.ops.backup;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/** Consecutive blocks of one part of a volume, counted from the start of the part. */
+record Span(int first, int count) {
+    /** The runs of set bits, in order. */
+    static List<Span> of(BitSet blocks) {
+        List<Span> spans = new ArrayList<>();
+        int first = blocks.nextSetBit(0);
+        while (first >= 0) {
+            int end = blocks.nextClearBit(first);
+            spans.add(new Span(first, end - first));
+            first = blocks.nextSetBit(end);
+        }
+        return spans;
+    }
+}

@@ -1,0 +1,70 @@
+package io.ashlar.ops.backup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.io.IOException;
+import java.util.Optional;
+
+/** {@code VOLUME/store.json}: the format version, and a value that identifies the key. */
+record StoreLabel(int format, String keyCheck) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The label that this command would write. */
+    static StoreLabel expected(VolumeStore store) {
+        return new StoreLabel(
+                Backup.FORMAT, store.key().map(key -> key.checkValue(store.volume())).orElse(""));
+    }
+
+    /**
+     * Reads the label; empty if it is missing or damaged.
+     *
+     * @throws StorageException {@code WRONG_VERSION} if the format is unknown
+     */
+    static Optional<StoreLabel> read(VolumeStore store) {
+        JsonNode label;
+        try {
+            label = JSON.readTree(store.objects().read(store.label()));
+        } catch (IOException e) {
+            return Optional.empty();
+        } catch (StorageException e) {
+            if (VolumeStore.isDamage(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+        int format = label.path("format").asInt();
+        if (format > Backup.FORMAT) {
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "the backups of '"
+                            + store.volume()
+                            + "' were made by a later version of ashlar");
+        }
+        return format > 0 && label.path("keyCheck").isTextual()
+                ? Optional.of(new StoreLabel(format, label.path("keyCheck").asText()))
+                : Optional.empty();
+    }
+
+    void write(VolumeStore store) {
+        try {
+            store.objects().write(store.label(), JSON.writeValueAsBytes(this));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The error for a command whose key does not match this label. */
+    StorageException mismatch(VolumeStore store) {
+        String cause =
+                keyCheck.isEmpty()
+                        ? "are not encrypted: leave --key out"
+                        : store.key()
+                                .map(key -> "have another key" + key.hint())
+                                .orElse("are encrypted: add --key FILE");
+        return new StorageException(
+                ErrorCode.INVALID, "the backups of '%s' %s".formatted(store.volume(), cause));
+    }
+}

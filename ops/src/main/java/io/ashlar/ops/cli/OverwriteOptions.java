@@ -1,0 +1,26 @@
+package io.ashlar.ops.cli;
+
+import picocli.CommandLine.Option;
+
+/** The options that turn off the guards of a command that overwrites a volume. */
+final class OverwriteOptions {
+    @Option(
+            names = "--force",
+            description =
+                    "Overwrites the volume even while clients are attached. A mounted file system will be corrupted.")
+    private boolean force;
+
+    @Option(
+            names = "--no-snapshot",
+            description =
+                    "Keeps no snapshot of the volume's old content, for example because the cluster has no free space for it.")
+    private boolean noSnapshot;
+
+    boolean force() {
+        return force;
+    }
+
+    boolean keepsSnapshot() {
+        return !noSnapshot;
+    }
+}

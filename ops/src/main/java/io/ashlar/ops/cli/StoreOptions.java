@@ -1,0 +1,44 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.ops.backup.BackupKey;
+import io.ashlar.ops.backup.Backups;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import picocli.CommandLine.Option;
+
+/** The options that name a backup store and its key. */
+final class StoreOptions {
+    @Option(
+            names = "--store",
+            required = true,
+            paramLabel = "STORE",
+            description = "A directory, or s3://BUCKET/PREFIX.")
+    private String location = "";
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description =
+                    "The file with the key that encrypts the backups: one line from 'openssl rand -base64 32'.")
+    private Optional<Path> key = Optional.empty();
+
+    String location() {
+        return location;
+    }
+
+    Optional<Path> key() {
+        return key;
+    }
+
+    /** Opens the store for some work. */
+    <R> R use(Consumer<String> warnings, Function<Backups, R> work) {
+        Optional<BackupKey> secret = key.map(BackupKey::read);
+        try (Backups backups = Backups.open(location, secret)) {
+            R result = work.apply(backups.warningTo(warnings));
+            secret.ifPresent(used -> used.warnings().forEach(warnings));
+            return result;
+        }
+    }
+}

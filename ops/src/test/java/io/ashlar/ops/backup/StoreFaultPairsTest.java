@@ -1,0 +1,37 @@
+package io.ashlar.ops.backup;
+
+import io.ashlar.ops.backup.StoreScenario.History;
+import io.ashlar.ops.backup.StoreScenario.Operation;
+import io.ashlar.ops.process.TestForm;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Every pair of commands runs together, with a lock that holds and with one that expires. */
+@Tag("long")
+class StoreFaultPairsTest {
+    static Stream<Arguments> pairs() {
+        return Stream.of(Operation.values())
+                .flatMap(first ->
+                        Stream.of(Operation.values()).map(second -> Arguments.of(first, second)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pairs")
+    void noConcurrentCommandHarmsAReportedBackup(Operation first, Operation second) {
+        for (History history :
+                TestForm.choose(
+                        List.of(History.HEALTHY, History.DAMAGED), List.of(History.values()))) {
+            StoreEnumeration enumeration = new StoreEnumeration(history, UnaryOperator.identity());
+            enumeration.nested(first, second);
+            enumeration.withFaults(first, second, TestForm.choose(1, 5));
+            if (TestForm.choose(false, true)) {
+                enumeration.interleaved(first, second);
+            }
+        }
+    }
+}
