@@ -441,6 +441,7 @@ final class DeviceCore {
                 return;
             }
             appender.append(mirror, draft.record(), draft.payload());
+            housekeeping.appended();
             tail.bypass().gathered(mirror.row.id(), draft.payload().length);
             surplus.written(draft.payload().length);
             appended.add(reply);

@@ -31,6 +31,11 @@ final class Housekeeping {
     /** It stores no more than this part of what was written since the last. */
     private static final int CHEAP_PART = 64;
 
+    /**
+     * The cleaner gives up after so many passes over the device without a change of its content.
+     */
+    private static final int MOST_PASSES = 2;
+
     private final Device device;
     private final LogTail tail;
     private final Space space;
@@ -42,6 +47,9 @@ final class Housekeeping {
 
     private int cleared;
     private long logBytes;
+
+    /** Segments that the cleaner has begun since a request last changed what is live. */
+    private long picked;
 
     private long progressAtCheckpoint;
     private long vacatedAtCheckpoint;
@@ -72,9 +80,23 @@ final class Housekeeping {
         return cleaner.movedBytes();
     }
 
+    /** A request was appended: cleaning may gain space again. */
+    void appended() {
+        picked = 0;
+    }
+
+    /**
+     * A change above the floor is moved as a whole. Long ones leave as much of a small segment
+     * unused after the move as before it, so the cleaner would move them for ever.
+     */
+    private boolean cleansInVain() {
+        return picked >= (long) MOST_PASSES * device.segments.count();
+    }
+
     /** Gives up the blocks of a dropped mirror, a little with each step. */
     void clear(BlockMap map) {
         device.dropped.add(map);
+        picked = 0;
         clearSome();
     }
 
@@ -124,7 +146,8 @@ final class Housekeeping {
                 || checkpoint.running()
                 || (progressed() && emptied() > 0)
                 || cleaner.active()
-                || cleaner.mayPick(Math.min(FULL_WHEN_NEEDED, space.mayEmpty()));
+                || (!cleansInVain()
+                        && cleaner.mayPick(Math.min(FULL_WHEN_NEEDED, space.mayEmpty())));
     }
 
     /** Differs when a checkpoint may free something that the one before could not. */
@@ -148,6 +171,9 @@ final class Housekeeping {
      */
     void step(long written, boolean needed) throws IOException {
         logBytes += written;
+        if (giving()) {
+            picked = 0;
+        }
         clearSome();
         tidySome();
         if (needed || space.isShort()) {
@@ -184,7 +210,8 @@ final class Housekeeping {
         boolean mayBegin = emptied > 0 && !checkpoint.running() && progressed();
         if (mayBegin && emptied >= space.emptiedBeforeCheckpoint()) {
             begin();
-        } else if (cleaner.pick(Math.min(full, space.mayEmpty()))) {
+        } else if (!cleansInVain() && cleaner.pick(Math.min(full, space.mayEmpty()))) {
+            picked++;
             cleaner.step(budget());
         } else if (mayBegin) {
             begin();

@@ -22,6 +22,8 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a device tells of its room, and to whom it gives the last of it (P8). */
 final class FullDeviceTest {
@@ -118,6 +120,25 @@ final class FullDeviceTest {
         }
         assertFull(answer);
         assertTrue(untold >= MARGIN - 4 * BYTES, "only " + untold + " bytes of " + MARGIN);
+    }
+
+    /** The cleaner moves a change above the floor as a whole, which gains nothing if it is long. */
+    @ParameterizedTest
+    @ValueSource(ints = {100, 128})
+    void changesAboveTheFloorFillADeviceAndThenAreRefused(int blocks) {
+        StoreAnswer answer;
+        do {
+            seq++;
+            Change change = new Change.Data(range(0, blocks), payload(seq, blocks));
+            answer = device.settle(M1, Samples.write(1, seq, change, 0));
+        } while (answer instanceof StoreAnswer.Done);
+        assertFull(answer);
+
+        done(M1, Samples.write(1, seq, new Change.Zero(range(0, blocks), true), seq - 1));
+        done(
+                M1,
+                Samples.write(
+                        1, seq + 1, new Change.Data(range(0, blocks), payload(0, blocks)), seq));
     }
 
     @Test
