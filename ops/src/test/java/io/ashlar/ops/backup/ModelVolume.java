@@ -1,6 +1,5 @@
 package io.ashlar.ops.backup;
 
-import java.util.NavigableMap;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ExtentId;
@@ -15,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
