@@ -99,9 +99,7 @@ final class BackupCreation {
             try {
                 root = upload(baseline, packs, checkpoints);
             } catch (StorageException e) {
-                if (e.code() == ErrorCode.NO_SPACE) {
-                    discard(packs, checkpoints, e);
-                }
+                discardUnlessResumable(packs, checkpoints, e);
                 throw e;
             }
             lock.check();
@@ -147,10 +145,17 @@ final class BackupCreation {
         return describe(baseline, map, place, packs, 0);
     }
 
-    /** Gives a full store its space back. A command that took the lock over may need the packs. */
-    private void discard(NewPacks packs, Checkpoints checkpoints, StorageException cause) {
+    /**
+     * Deletes the packs of a failed run if no checkpoint names them, or if they have filled the
+     * store. A command that took the lock over may need them, hence the check of the lock.
+     */
+    private void discardUnlessResumable(
+            NewPacks packs, Checkpoints checkpoints, StorageException cause) {
+        List<String> sent = packs.cancel();
+        if (sent.isEmpty() || (checkpoints.mayBeStored() && cause.code() != ErrorCode.NO_SPACE)) {
+            return;
+        }
         try {
-            List<String> sent = packs.cancel();
             checkpoints.deleteOwn();
             lock.check();
             store.objects().deleteAll(sent);

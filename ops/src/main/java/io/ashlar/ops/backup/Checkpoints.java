@@ -20,6 +20,7 @@ final class Checkpoints {
     private final List<String> earlier;
     private int dataPacks;
     private int packsAtLastCheckpoint;
+    private volatile boolean mayBeStored;
 
     /** {@code earlier} are the checkpoints that were in the store when the run began. */
     Checkpoints(VolumeStore store, NewPacks packs, List<String> earlier) {
@@ -56,7 +57,15 @@ final class Checkpoints {
 
     /** Replaces this run's checkpoint as soon as all packs so far are stored. */
     void write(Root checkpoint) {
-        packs.whenStored(() -> checkpoint.write(store, own));
+        packs.whenStored(() -> {
+            mayBeStored = true;
+            checkpoint.write(store, own);
+        });
+    }
+
+    /** Whether a checkpoint of this run was sent to the store, with or without a reply. */
+    boolean mayBeStored() {
+        return mayBeStored;
     }
 
     /** Deletes this run's checkpoint. */

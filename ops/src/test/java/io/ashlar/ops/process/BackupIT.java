@@ -236,7 +236,7 @@ class BackupIT {
         String said =
                 Program.runToFailure(
                         LIMIT,
-                        Stream.concat(Stream.of("bin/ashlar", "--metadata", ""), Stream.of(restore))
+                        Stream.concat(Stream.of("bin/ashlar"), Stream.of(restore))
                                 .toArray(String[]::new));
         assertTrue(said.contains((201 * 1024 - 256) * 1024 + " ") && said.contains("256KiB"), said);
         assertEquals(256 << 20, Files.size(image));
