@@ -5,7 +5,9 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
 
@@ -86,15 +88,21 @@ final class BackupCreation {
 
     private Root attempt(boolean full) {
         List<String> earlier = NewPacks.listByCommands(store, store.checkpoints());
-        Baseline baseline =
-                new Baseline(store, source, roots, Root.readAll(store, earlier).values(), full);
+        Map<String, Root> readable = Root.readAll(store, earlier);
+        Baseline baseline = new Baseline(store, source, roots, readable.values(), full);
+        List<String> obsolete = new ArrayList<>(earlier);
+        readable.forEach((object, checkpoint) -> {
+            if (checkpoint.mayOverwrite(name)) {
+                obsolete.remove(object);
+            }
+        });
         if (!baseline.unusable().isEmpty()) {
             store.warn(
                     "%d packs of earlier backups of '%s' are missing or damaged, so their blocks are sent again"
                             .formatted(baseline.unusable().size(), store.volume()));
         }
         try (NewPacks packs = new NewPacks(store)) {
-            Checkpoints checkpoints = new Checkpoints(store, packs, earlier);
+            Checkpoints checkpoints = new Checkpoints(store, packs, obsolete);
             Root root;
             try {
                 root = upload(baseline, packs, checkpoints);

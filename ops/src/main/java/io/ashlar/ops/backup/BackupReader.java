@@ -76,9 +76,14 @@ final class BackupReader {
 
     /** The backup as the store has it now; empty if it was deleted. */
     private Optional<Backup> current(Backup backup) {
-        return Roots.read(store, backup.name(), true)
-                .filter(root -> root.isVersionOf(backup))
-                .map(Root::backup);
+        Optional<Root> now = Roots.read(store, backup.name(), true);
+        if (now.isEmpty() && store.readIfPresent(store.label()).isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "the backups of '%s' have disappeared from the store: is its disk still mounted?"
+                            .formatted(store.volume()));
+        }
+        return now.filter(root -> root.isVersionOf(backup)).map(Root::backup);
     }
 
     /** Leaves out the backups that were deleted while it ran. */

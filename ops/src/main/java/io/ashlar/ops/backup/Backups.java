@@ -213,6 +213,7 @@ public final class Backups implements AutoCloseable {
 
     Backup repair(BackupSource source, String name, DoubleConsumer progress) {
         VolumeStore store = storeFor(source, name);
+        requireOwnCluster(source.cluster(), source.volume());
         try (VolumeLock lock = VolumeLock.take(store)) {
             Root fresh = new BackupCreation(store, lock, source, name, progress).run(false);
             RootReplacement.run(

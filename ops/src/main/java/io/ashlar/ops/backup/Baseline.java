@@ -2,7 +2,6 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.volume.SnapshotMark;
-import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -63,20 +62,27 @@ final class Baseline {
     /** A new timeline begins if the cluster has gone back behind one of its own backups. */
     private int timeline(List<Root> earlier) {
         int last = earlier.stream().mapToInt(root -> root.extension().timeline()).max().orElse(0);
-        return earlier.stream()
-                        .anyMatch(root ->
-                                root.extension().timeline() == last && contradicts(root.backup()))
+        return contradicts(
+                        earlier.stream()
+                                .filter(root -> root.extension().timeline() == last)
+                                .map(Root::backup)
+                                .toList())
                 ? last + 1
                 : last;
     }
 
-    /** Whether the snapshot was taken after a backup, although its id is not higher. */
-    private boolean contradicts(Backup backup) {
-        SnapshotRow snapshot = source.snapshot();
-        return backup.snapshotId() == snapshot.id().value()
-                ? backup.atMillis() != snapshot.atMillis()
-                : backup.snapshotId() > snapshot.id().value()
-                        && backup.atMillis() < snapshot.atMillis();
+    /**
+     * Whether the snapshot's id was used before, or is lower than those of backups that were all
+     * taken before it. One misdated backup among later ones does not count.
+     */
+    private boolean contradicts(List<Backup> backups) {
+        long id = source.snapshot().id().value();
+        long time = source.snapshot().atMillis();
+        List<Backup> higher = backups.stream().filter(backup -> backup.snapshotId() > id).toList();
+        return backups.stream()
+                        .anyMatch(backup -> backup.snapshotId() == id && backup.atMillis() != time)
+                || (!higher.isEmpty()
+                        && higher.stream().allMatch(backup -> backup.atMillis() < time));
     }
 
     private boolean precedes(Root root) {
@@ -106,8 +112,7 @@ final class Baseline {
     }
 
     private static long savedBytes(Root checkpoint) {
-        long saved = checkpoint.extension().savedBytes();
-        return saved - saved % Blocks.SIZE;
+        return checkpoint.extension().savedBytes();
     }
 
     int timeline() {
@@ -121,7 +126,9 @@ final class Baseline {
 
     /** The offset that the interrupted backup had reached, or 0. */
     long resumesAt() {
-        return checkpoint.map(start -> savedBytes(start.root)).orElse(0L);
+        return checkpoint
+                .map(start -> savedBytes(start.root) / Blocks.SIZE * Blocks.SIZE)
+                .orElse(0L);
     }
 
     /** The parts below this one come from the checkpoint. */
@@ -150,6 +157,10 @@ final class Baseline {
         long rest = Math.min(size, firstBasePart() * Leaf.BYTES);
         checkpoint.ifPresent(start -> {
             source.changes(start.mark, start.root.backup().size(), run -> to.add(run, 0, resumed));
+            // The checkpoint may have an incomplete last block there, which was trimmed since.
+            if (resumed < savedBytes(start.root)) {
+                to.add(new SnapshotSource.Changed(resumed, 1, false), 0, size);
+            }
             source.data(resumed, rest, to::add);
         });
         if (rest < size) {

@@ -22,7 +22,7 @@ final class Checkpoints {
     private int packsAtLastCheckpoint;
     private volatile boolean mayBeStored;
 
-    /** {@code earlier} are the checkpoints that were in the store when the run began. */
+    /** {@code earlier} are the checkpoints of other runs that this run makes obsolete. */
     Checkpoints(VolumeStore store, NewPacks packs, List<String> earlier) {
         this.store = store;
         this.packs = packs;

@@ -40,7 +40,12 @@ final class Garbage {
                 .filter(name -> !deleted.contains(name))
                 .forEach(unreadable::add);
         kept.forEach(this::keep);
-        pin(store.checkpoints(), checkpoint -> !roots.supersede(checkpoint));
+        pin(
+                store.checkpoints(),
+                checkpoint ->
+                        !roots.supersede(checkpoint)
+                                || kept.stream()
+                                        .anyMatch(root -> checkpoint.mayOverwrite(root.name())));
         pin(
                 store.pendingRoots(),
                 pending -> kept.stream().anyMatch(root -> root.isVersionOf(pending.backup())));
@@ -129,6 +134,7 @@ final class Garbage {
         }
         lock.check();
         obsolete.forEach(store.objects()::delete);
+        lock.check(); // a successor could have resumed from one of those checkpoints
         store.objects().deleteAll(deadPacks());
         store.objects().deleteAll(packs.markersExcept(this::isNeeded));
     }

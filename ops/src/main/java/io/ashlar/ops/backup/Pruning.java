@@ -69,7 +69,8 @@ final class Pruning {
         if (!garbage.unreadable().isEmpty()) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
-                    "deleted %d backups, but %s".formatted(expired.size(), spaceNotFreed(garbage)));
+                    "deleted %d backups, but %s"
+                            .formatted(expired.size(), spaceNotFreed(roots, garbage)));
         }
         return garbage.bytes() + repack(lock, garbage.intact(), garbage.movable());
     }
@@ -106,7 +107,8 @@ final class Pruning {
                         ErrorCode.NOT_FOUND,
                         "there is no backup '%s@%s'".formatted(store.volume(), name));
             }
-            return new Backups.Pruned(List.of(name), freed(delete(lock, roots, List.of(name))));
+            return new Backups.Pruned(
+                    List.of(name), freed(roots, delete(lock, roots, List.of(name))));
         }
     }
 
@@ -120,21 +122,22 @@ final class Pruning {
             List<String> checkpoints = NewPacks.listByCommands(store, store.checkpoints());
             lock.check();
             checkpoints.forEach(store.objects()::delete);
-            return new Backups.Pruned(List.of(), freed(delete(lock, roots, List.of())));
+            return new Backups.Pruned(List.of(), freed(roots, delete(lock, roots, List.of())));
         }
     }
 
-    private long freed(Garbage garbage) {
+    private long freed(Roots roots, Garbage garbage) {
         if (!garbage.unreadable().isEmpty()) {
-            store.warn(spaceNotFreed(garbage));
+            store.warn(spaceNotFreed(roots, garbage));
         }
         return garbage.bytes();
     }
 
-    private String spaceNotFreed(Garbage garbage) {
-        String backup = store.volume() + "@" + garbage.unreadable().getFirst();
-        return "no space was freed: backup '%s' is damaged, so it is unknown which packs it needs; remove it with 'ashlar backup delete %s'"
-                .formatted(backup, backup);
+    private String spaceNotFreed(Roots roots, Garbage garbage) {
+        String name = garbage.unreadable().getFirst();
+        String backup = store.volume() + "@" + name;
+        return "no space was freed: backup '%s' is damaged (%s), so it is unknown which packs it needs; remove it with 'ashlar backup delete %s'"
+                .formatted(backup, roots.damage(name).orElse("its map cannot be read"), backup);
     }
 
     /**

@@ -65,6 +65,11 @@ record Root(Backup backup, Extension extension) {
         return backup.equals(other.at(backup.map()));
     }
 
+    /** Whether the command that wrote this checkpoint could still write a root with that name. */
+    boolean mayOverwrite(String root) {
+        return extension.savedBytes == backup.size() && name().equals(root);
+    }
+
     /** The same backup with another map. */
     Root at(Place map) {
         return new Root(backup.at(map), extension);

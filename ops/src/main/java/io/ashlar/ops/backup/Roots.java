@@ -2,6 +2,7 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.common.objects.ObjectStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -108,16 +109,29 @@ record Roots(
                 throw first;
             }
         }
-        if (store.objects().list(object).stream().noneMatch(entry -> entry.name().equals(object))) {
+        Optional<ObjectStore.Entry> listed =
+                store.objects().list(object).stream()
+                        .filter(entry -> entry.name().equals(object))
+                        .findAny();
+        if (listed.isEmpty()) {
             return Optional.empty();
         }
         byte[] bytes = store.objects().read(object);
+        if (!PackForm.hasMagic(bytes) && bytes.length != listed.get().bytes()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "the store lists %s with %d bytes, but returns %d: check for a proxy, and try again"
+                            .formatted(object, listed.get().bytes(), bytes.length));
+        }
         return !PackForm.hasMagic(bytes) && (!labelled || isStray(name, bytes))
                 ? Optional.empty()
                 : Optional.of(decode(store, name, bytes));
     }
 
-    /** A root under another name is reported as damaged, so that pruning keeps its packs. */
+    /**
+     * A root under another name or in another volume's directory is reported as damaged, so that
+     * pruning keeps its packs. Its maps name the packs by their full path.
+     */
     private static Root decode(VolumeStore store, String name, byte[] bytes) {
         Root root = Root.decode(store.form(), store.root(name), bytes);
         if (!root.name().equals(name)) {
@@ -125,6 +139,12 @@ record Roots(
                     ErrorCode.CORRUPT,
                     "the root of backup '%s' was renamed or copied to '%s'"
                             .formatted(root.name(), name));
+        }
+        if (!root.backup().volume().equals(store.volume())) {
+            throw new StorageException(
+                    ErrorCode.CORRUPT,
+                    "it is a backup of volume '%s', and can be used only in a directory with exactly that name"
+                            .formatted(root.backup().volume()));
         }
         return root;
     }
@@ -135,14 +155,23 @@ record Roots(
                 || (TEXT.matcher(text).matches() && !"ASHBACK1".startsWith(text));
     }
 
-    /** Roots of earlier releases have no sequence number: only there the time decides. */
+    /**
+     * Within a cluster, a later volume has a higher id. Clusters are ordered by their last backups;
+     * the time decides only among roots of earlier releases, which have no sequence number.
+     */
     private static List<Root> sorted(List<Root> roots) {
         Comparator<Root> made =
                 Comparator.comparingLong(Root::sequence)
                         .thenComparingLong(root -> root.backup().atMillis());
-        return byIdentity(roots).stream()
+        Comparator<Root> inCluster =
+                Comparator.comparingLong((Root root) -> root.backup().volumeId())
+                        .thenComparing(Root.OLDEST_FIRST);
+        return roots.stream()
+                .collect(Collectors.groupingBy(root -> root.backup().cluster()))
+                .values()
+                .stream()
                 .sorted(Comparator.comparing(group -> Collections.max(group, made), made))
-                .flatMap(group -> group.stream().sorted(Root.OLDEST_FIRST))
+                .flatMap(group -> group.stream().sorted(inCluster))
                 .toList();
     }
 
@@ -185,9 +214,16 @@ record Roots(
         return readable.stream().filter(root -> root.name().equals(name)).findFirst();
     }
 
+    /** Why a backup's root cannot be read; empty if it can. */
+    Optional<String> damage(String name) {
+        return unreadable.stream()
+                .filter(root -> root.name().equals(name))
+                .map(Backups.Unreadable::reason)
+                .findAny();
+    }
+
     boolean contains(String name) {
-        return named(name).isPresent()
-                || unreadable.stream().anyMatch(root -> root.name().equals(name));
+        return named(name).isPresent() || damage(name).isPresent();
     }
 
     /** The clusters that the backups name. */

@@ -179,8 +179,10 @@ final class VolumeLock implements AutoCloseable {
         }
     }
 
+    /** An earlier release takes over by filling the heartbeat object, and deletes it at its end. */
     private boolean isOwn() {
-        return store.readIfPresent(own).isPresent();
+        return store.readIfPresent(own).isPresent()
+                && store.readIfPresent(heartbeat).filter(bytes -> bytes.length == 0).isPresent();
     }
 
     /**

@@ -52,6 +52,19 @@ class BackupPromisesTest {
         return store.list(data).stream().mapToLong(ObjectStore.Entry::bytes).sum() / Blocks.SIZE;
     }
 
+    /** A view of the store that runs an action before each write to a directory. */
+    private ObjectStore before(String directory, Runnable action) {
+        return new ForwardingStore(store) {
+            @Override
+            public void write(String name, byte[] bytes) {
+                if (name.contains(directory)) {
+                    action.run();
+                }
+                super.write(name, bytes);
+            }
+        };
+    }
+
     /** A view of the store that fails from the given data pack on. */
     private ObjectStore failingAt(int dataPack, ErrorCode code) {
         return new ForwardingStore(store) {
@@ -172,6 +185,54 @@ class BackupPromisesTest {
         }
 
         @Test
+        void whenItResumesAfterItsIncompleteLastBlockWasTrimmed() {
+            model.volume.write(2, 100, 1);
+            ObjectStore refusingRoots =
+                    before(
+                            "/backups/",
+                            () -> {
+                                throw new StorageException(
+                                        ErrorCode.UNAVAILABLE, "the store fails");
+                            });
+            assertFails(
+                    ErrorCode.UNAVAILABLE,
+                    "fails",
+                    () -> model.create(model.backups(refusingRoots), "interrupted"));
+            model.volume.trim(2, 100, 1);
+            model.create("tuesday");
+            model.assertRestores("tuesday");
+        }
+
+        @Test
+        void whenAFrozenCommandOverwritesItsRoot() {
+            ModelVolume.Snapshot tuesday = model.snapshot("tuesday");
+            ObjectStore frozen =
+                    before(
+                            "/backups/",
+                            () -> {
+                                store.deleteAll(store.names("/lock"));
+                                model.backups().create(tuesday, "tuesday", true, _ -> {});
+                                model.backups().prune("db", 1);
+                            });
+            assertFails(
+                    ErrorCode.CONFLICT,
+                    "taken over",
+                    () -> model.backups(frozen).create(tuesday, "tuesday", false, _ -> {}));
+            model.assertRestores("tuesday");
+        }
+
+        @Test
+        void whenAnEarlierReleaseTakesTheLockOver() {
+            ObjectStore frozen =
+                    before("/checkpoints/", () -> store.write("db/lock", new byte[] {1}));
+            assertFails(
+                    ErrorCode.CONFLICT,
+                    "taken over",
+                    () -> model.create(model.backups(frozen), "tuesday"));
+            assertEquals(1, store.read("db/lock").length);
+        }
+
+        @Test
         void whenItsRequestsRunConcurrently() {
             Backups concurrent =
                     model.backups(
@@ -264,6 +325,93 @@ class BackupPromisesTest {
                                             Optional.empty(),
                                             false));
             assertEquals(List.of("monday", "future"), model.backups().prune("db", 1).deleted());
+        }
+
+        @Test
+        void becauseAnOldSnapshotIsSavedAfterAMisdatedBackup() {
+            ModelVolume.Snapshot old = model.snapshot("old");
+            model.backups()
+                    .create(
+                            model.snapshot(
+                                    "misdated", model.volume, MemoryStore.START.minusSeconds(60)),
+                            "misdated",
+                            false,
+                            _ -> {});
+            model.backups()
+                    .create(
+                            model.snapshot("newest", model.volume, store.instant().plusSeconds(60)),
+                            "newest",
+                            false,
+                            _ -> {});
+            model.backups().create(old, "old", false, _ -> {});
+            model.backups().prune("db", 1);
+            assertEquals(List.of("newest"), model.names());
+        }
+
+        @Test
+        void underAnotherNameOfItsDirectory() {
+            ModelBackups plain = new ModelBackups();
+            plain.volume.write(0, 0, 1);
+            plain.create("monday");
+            for (String name : plain.store.names("db/")) {
+                plain.store.write(name.replace("db/", "copy/"), plain.store.read(name));
+            }
+            List<String> packs = plain.store.names("/packs/");
+            assertFails(
+                    ErrorCode.CORRUPT,
+                    "a backup of volume 'db'",
+                    () -> plain.backups().prune("copy", 1));
+            assertEquals(packs, plain.store.names("/packs/"));
+        }
+
+        @Test
+        void whenAProxyReturnsAPageInsteadOfARoot() {
+            model.volume.write(0, 0, 200);
+            model.create("tuesday");
+            ObjectStore proxy =
+                    new ForwardingStore(store) {
+                        @Override
+                        public byte[] read(String name) {
+                            return name.endsWith("/monday")
+                                    ? "<html>".getBytes(StandardCharsets.UTF_8)
+                                    : super.read(name);
+                        }
+                    };
+            assertFails(ErrorCode.UNAVAILABLE, "proxy", () -> model.backups(proxy).prune("db", 5));
+            model.assertRestores("monday");
+        }
+
+        @Test
+        void byAFrozenCommandThatFoundACheckpointObsolete() {
+            model.volume.write(1, 0, 100);
+            Backup tuesday =
+                    model.create(
+                            model.backups(
+                                    new ForwardingStore(store) {
+                                        @Override
+                                        public void delete(String name) {
+                                            if (!name.contains("/checkpoints/")) {
+                                                super.delete(name);
+                                            }
+                                        }
+                                    }),
+                            "tuesday");
+            ObjectStore frozen =
+                    new ForwardingStore(store) {
+                        @Override
+                        public void delete(String name) {
+                            if (name.contains("/checkpoints/")) {
+                                store.deleteAll(store.names("/lock"));
+                                model.create("wednesday");
+                            }
+                            super.delete(name);
+                        }
+                    };
+            assertFails(
+                    ErrorCode.CONFLICT,
+                    "taken over",
+                    () -> model.backups(frozen).delete("db", tuesday.name()));
+            model.assertRestores("monday", "wednesday");
         }
 
         @Test
@@ -363,6 +511,14 @@ class BackupPromisesTest {
                     new Verification(model.volumeStore(), 1).run(model.list());
             assertEquals(
                     List.of(0, 1), checked.stream().map(backup -> backup.damage().size()).toList());
+        }
+
+        @Test
+        void soItFailsIfTheStoreDisappears() {
+            List<Backup> listed = model.list();
+            store.deleteAll(store.names(""));
+            assertFails(
+                    ErrorCode.UNAVAILABLE, "still mounted", () -> model.backups().verify(listed));
         }
 
         @Test
