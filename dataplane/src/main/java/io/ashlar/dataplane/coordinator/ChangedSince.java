@@ -3,9 +3,11 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.volume.SnapshotMark;
+import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -33,10 +35,23 @@ final class ChangedSince {
         }
         ExtentRow row = view.extents().get(extent);
         Position then = new Position(place.get().epoch(), place.get().seq());
-        boolean whole =
-                row.lossyActivations() == 0
-                        || SharedHistory.lastShared(then, row.history()) == then.seq();
-        return whole ? OptionalLong.of(then.seq()) : OptionalLong.empty();
+        return survived(then, row) ? OptionalLong.of(then.seq()) : OptionalLong.empty();
+    }
+
+    /** Whether the extent's history certainly still has every change up to a position. */
+    static boolean survived(Position then, ExtentRow row) {
+        List<EpochStart> history = row.history();
+        if (row.lossyActivations() == 0 || shares(then, history)) {
+            return true;
+        }
+        // The first entry joins old epochs, lossy or not: the list of losses replaces it.
+        return row.lossesRecorded()
+                && shares(then, row.losses().starts())
+                && shares(then, history.subList(1, history.size()));
+    }
+
+    private static boolean shares(Position then, List<EpochStart> starts) {
+        return SharedHistory.lastShared(then, starts) == then.seq();
     }
 
     /**

@@ -11,6 +11,7 @@ import io.ashlar.metadata.event.MemberEvent.MemberAdded;
 import io.ashlar.metadata.event.MemberEvent.MemberRemoved;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.ArrayList;
@@ -68,7 +69,13 @@ final class MemberChanges {
         joinOldEpochs(history, a.keep().size() == row.mirrors().size());
         boolean losesWrites = a.lossy() || row.overridden();
         long lossy = row.lossyActivations() + (losesWrites ? 1 : 0);
-        return Optional.of(row.withInSync(a.keep()).withHistory(history, lossy));
+        LossHistory losses = row.losses();
+        if (!row.lossesRecorded()) {
+            losses = LossHistory.unknownBefore(a.epoch(), lossy);
+        } else if (losesWrites) {
+            losses = losses.with(new EpochStart(a.epoch(), a.firstSeq()));
+        }
+        return Optional.of(row.withInSync(a.keep()).withHistory(history, lossy).withLosses(losses));
     }
 
     /**

@@ -2,8 +2,10 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.model.ClusterRow;
 import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.Publications;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.model.VolumeRow;
@@ -32,6 +34,9 @@ public record NewBeginning(long seconds) {
             case TableRow.Volume(VolumeRow volume) -> new TableRow.Volume(free(volume));
             case TableRow.Job(JobRow job) ->
                     new TableRow.Job(job.with(job.state().inEpoch(later(job.state().epoch()))));
+            // The old group may have seen losses that these rows do not have.
+            case TableRow.Extent(ExtentRow extent) ->
+                    new TableRow.Extent(extent.withLosses(LossHistory.NONE));
             default -> row;
         };
     }

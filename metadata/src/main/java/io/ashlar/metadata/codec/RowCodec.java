@@ -18,6 +18,7 @@ import io.ashlar.metadata.model.ExtentCut;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.OverrideRecord;
 import io.ashlar.metadata.model.Publications;
@@ -131,14 +132,22 @@ public final class RowCodec {
         if (!row.flushed().equals(FlushedPosition.NONE)) {
             p.setFlushed(RollbackCodec.encode(row.flushed()));
         }
-        row.history()
-                .forEach(h ->
-                        p.addHistory(
-                                Rows.EpochStart.newBuilder()
-                                        .setEpoch(h.epoch())
-                                        .setFirstSeq(h.firstSeq())));
+        row.history().forEach(start -> p.addHistory(encode(start)));
+        p.setLossesRecorded(row.losses().count());
+        row.losses().starts().forEach(start -> p.addLossStarts(encode(start)));
         row.overrides().forEach(made -> p.addOverrides(encode(made)));
         return p.build();
+    }
+
+    private static Rows.EpochStart encode(EpochStart start) {
+        return Rows.EpochStart.newBuilder()
+                .setEpoch(start.epoch())
+                .setFirstSeq(start.firstSeq())
+                .build();
+    }
+
+    private static List<EpochStart> epochStarts(List<Rows.EpochStart> starts) {
+        return starts.stream().map(p -> new EpochStart(p.getEpoch(), p.getFirstSeq())).toList();
     }
 
     /** From protobuf. */
@@ -150,16 +159,15 @@ public final class RowCodec {
                 IdCodec.mirrorIds(p.getMirrorsList()),
                 IdCodec.mirrorIds(p.getInSyncList()),
                 p.getSetVersion(),
-                p.getHistoryList().stream()
-                        .map(h -> new EpochStart(h.getEpoch(), h.getFirstSeq()))
-                        .toList(),
+                epochStarts(p.getHistoryList()),
                 p.getLossyActivations(),
                 p.getLossesTold(),
                 IdCodec.mirrorIds(p.getRetiringList()),
                 p.getPlanVersion(),
                 p.getOverridesList().stream().map(RowCodec::decode).toList(),
                 RollbackCodec.decode(p.getFlushed()),
-                IdCodec.mirrorIds(p.getRolledBackList()));
+                IdCodec.mirrorIds(p.getRolledBackList()),
+                new LossHistory(p.getLossesRecorded(), epochStarts(p.getLossStartsList())));
     }
 
     static Rows.OverrideRecord encode(OverrideRecord made) {

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param flushed how far all in-sync mirrors are known to be flushed; it lags by seconds
  * @param rolledBack in-sync mirrors that were put back to an older state: they never serve, and the
  *     next takeover removes them from the set
+ * @param losses where the lossy activations began; of use only if {@link #lossesRecorded}
  */
 public record ExtentRow(
         ExtentId id,
@@ -42,7 +43,8 @@ public record ExtentRow(
         long planVersion,
         List<OverrideRecord> overrides,
         FlushedPosition flushed,
-        List<MirrorId> rolledBack) {
+        List<MirrorId> rolledBack,
+        LossHistory losses) {
 
     /** Older ones are forgotten: a row has a bound. */
     public static final int MOST_OVERRIDES = 16;
@@ -69,6 +71,40 @@ public record ExtentRow(
                             + " of mirrors "
                             + mirrors);
         }
+    }
+
+    /** Without a record of where losses began. */
+    public ExtentRow(
+            ExtentId id,
+            VolumeId volume,
+            int index,
+            List<MirrorId> mirrors,
+            List<MirrorId> inSync,
+            long setVersion,
+            List<EpochStart> history,
+            long lossyActivations,
+            long lossesTold,
+            List<MirrorId> retiring,
+            long planVersion,
+            List<OverrideRecord> overrides,
+            FlushedPosition flushed,
+            List<MirrorId> rolledBack) {
+        this(
+                id,
+                volume,
+                index,
+                mirrors,
+                inSync,
+                setVersion,
+                history,
+                lossyActivations,
+                lossesTold,
+                retiring,
+                planVersion,
+                overrides,
+                flushed,
+                rolledBack,
+                LossHistory.NONE);
     }
 
     /** Without a recorded flush, and with no mirror rolled back. */
@@ -138,7 +174,8 @@ public record ExtentRow(
                 planVersion,
                 overrides,
                 flushed,
-                rolledBack);
+                rolledBack,
+                losses);
     }
 
     /** The same extent with other mirrors; its plan version is given. */
@@ -157,7 +194,8 @@ public record ExtentRow(
                 version,
                 overrides,
                 flushed,
-                rolledBack);
+                rolledBack,
+                losses);
     }
 
     /** How many in-sync mirrors are to stay. */
@@ -181,7 +219,33 @@ public record ExtentRow(
                 planVersion,
                 overrides,
                 flushed,
-                rolledBack);
+                rolledBack,
+                losses);
+    }
+
+    /** Whether {@link #losses} covers every lossy activation. */
+    public boolean lossesRecorded() {
+        return losses.count() == lossyActivations;
+    }
+
+    /** The same extent with another record of where losses began. */
+    public ExtentRow withLosses(LossHistory recorded) {
+        return new ExtentRow(
+                id,
+                volume,
+                index,
+                mirrors,
+                inSync,
+                setVersion,
+                history,
+                lossyActivations,
+                lossesTold,
+                retiring,
+                planVersion,
+                overrides,
+                flushed,
+                rolledBack,
+                recorded);
     }
 
     /** The same extent, whose clients have been told of so many losses. */
@@ -200,7 +264,8 @@ public record ExtentRow(
                 planVersion,
                 overrides,
                 flushed,
-                rolledBack);
+                rolledBack,
+                losses);
     }
 
     /** The in-sync mirrors that were not rolled back. */
@@ -236,7 +301,8 @@ public record ExtentRow(
                 planVersion,
                 overrides,
                 position,
-                older);
+                older,
+                losses);
     }
 
     /**
@@ -258,6 +324,9 @@ public record ExtentRow(
                 lossesTold,
                 retiring,
                 planVersion,
-                all.subList(Math.max(0, all.size() - MOST_OVERRIDES), all.size()));
+                all.subList(Math.max(0, all.size() - MOST_OVERRIDES), all.size()),
+                FlushedPosition.NONE,
+                List.of(),
+                losses);
     }
 }

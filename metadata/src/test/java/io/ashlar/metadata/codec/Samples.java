@@ -39,6 +39,7 @@ import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Lease;
 import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.LossHistory;
 import io.ashlar.metadata.model.NewsKind;
 import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.model.Origin;
@@ -658,6 +659,22 @@ final class Samples {
                                 KnownIds.NONE,
                                 6,
                                 0,
-                                Map.of(VOLUME, Set.of(SNAPSHOT)))));
+                                Map.of(VOLUME, Set.of(SNAPSHOT)))),
+                new Reply.Answered(
+                        new Answer.MembersChanged(
+                                List.of(
+                                        new Answer.MemberResult(
+                                                true,
+                                                9,
+                                                List.of(
+                                                        EXTENT_ROW.withLosses(
+                                                                new LossHistory(
+                                                                        2,
+                                                                        List.of(
+                                                                                new EpochStart(
+                                                                                        3, 1),
+                                                                                new EpochStart(
+                                                                                        9,
+                                                                                        70))))))))));
     }
 }
