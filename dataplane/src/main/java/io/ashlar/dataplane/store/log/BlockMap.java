@@ -334,6 +334,14 @@ final class BlockMap {
         return (page != null && page.dirty()) || index.mayHold(number, after);
     }
 
+    /** Whether a page has a change above {@code after}, or a lost block; loads no page. */
+    boolean holdsChange(int number, long after) {
+        MapPage page = pages.get(number);
+        return (page != null && page.dirty())
+                ? page.newest() > after
+                : index.mayHold(number, after);
+    }
+
     /** Bounds how long others wait for who goes through all pages. */
     private final class Step {
 

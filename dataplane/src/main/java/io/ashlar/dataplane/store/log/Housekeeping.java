@@ -115,9 +115,7 @@ final class Housekeeping {
     /** Gives up what snapshots needed that are gone. */
     private void tidySome() {
         if (!device.untidy.isEmpty() && !checkpoint.storing()) {
-            Past past = device.untidy.getFirst();
-            if (past.tidy(TIDIED_A_STEP)) {
-                device.untidy.remove(past);
+            if (device.untidy.getFirst().tidy(TIDIED_A_STEP)) {
                 appender.changed();
             }
         }

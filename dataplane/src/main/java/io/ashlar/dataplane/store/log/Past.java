@@ -39,6 +39,14 @@ final class Past {
     /** Pages read in one step of that. */
     private static final int MOST_FETCHES = 16;
 
+    /** Pages checked in one step: skipping one that is dirty scans its blocks. */
+    private static final int MOST_CHECKED = 1024;
+
+    /** As the seq above which pages are visited. */
+    private static final long EVERY_PAGE = -1;
+
+    private static final long NO_PAGE = Long.MAX_VALUE;
+
     private final Device device;
     private final BlockMap head;
     private final List<BlockMap> maps = new ArrayList<>();
@@ -50,7 +58,15 @@ final class Past {
 
     private long newest;
     private int toCome;
+
+    /** The next page of the pass that gives up versions. */
     private int tidied;
+
+    /** That pass visits pages with a change above this seq. */
+    private long passAfter = NO_PAGE;
+
+    /** The same for the pass that follows it, for snapshots that were given up meanwhile. */
+    private long nextPassAfter = NO_PAGE;
 
     Past(Device device, BlockMap head) {
         this.device = device;
@@ -72,7 +88,8 @@ final class Past {
      */
     void add(Cut cut, int aside) {
         List<Cut> more = new ArrayList<>(cuts);
-        untidy(more.removeIf(other -> other.snapshot().equals(cut.snapshot())));
+        more.removeIf(other -> other.snapshot().equals(cut.snapshot()));
+        untidy(more);
         more.add(cut);
         cuts(more);
         toCome(toCome + aside);
@@ -80,7 +97,7 @@ final class Past {
 
     /** Has these snapshots from now on, and no other. */
     void only(List<Cut> kept, int aside) {
-        untidy(!kept.containsAll(cuts));
+        untidy(kept);
         cuts(kept);
         toCome(kept.isEmpty() ? 0 : toCome + aside);
     }
@@ -412,7 +429,9 @@ final class Past {
 
     void restore(MapRoot.PastImage image) {
         cuts(image.cuts());
-        untidy(image.untidy());
+        if (image.untidy()) {
+            untidy(EVERY_PAGE); // the root does not say which snapshots were given up
+        }
         toCome(image.toCome());
         for (List<MapRoot.IndexPart> index : image.layers()) {
             addLayer().restore(index);
@@ -421,24 +440,43 @@ final class Past {
 
     // ---- giving up ----
 
-    private void untidy(boolean now) {
-        if (now) {
-            tidied = 0;
-            device.untidy.add(this);
+    /**
+     * Schedules a pass for the snapshots that are not in {@code kept}. A version that one of them
+     * needed was replaced after its cut, so only pages with a later change are visited. After the
+     * oldest cut nearly every layer page has one; then all are visited, which also frees those that
+     * a resync emptied. Skipping a page can only delay freeing space, never lose a version.
+     */
+    private void untidy(List<Cut> kept) {
+        Set<Cut> staying = new HashSet<>(kept);
+        cuts.stream()
+                .filter(cut -> !staying.contains(cut))
+                .mapToLong(cut -> cut.at().seq())
+                .min()
+                .ifPresent(seq -> untidy(seq == places[0] ? EVERY_PAGE : seq));
+    }
+
+    /** A pass that has begun is not restarted: with frequent deletions it would never end. */
+    private void untidy(long after) {
+        if (tidied == 0) {
+            passAfter = Math.min(passAfter, after);
+        } else {
+            nextPassAfter = Math.min(nextPassAfter, after);
         }
+        device.untidy.add(this);
     }
 
     /**
      * Gives up versions that no snapshot needs, in about {@code count} pages; whether that was the
-     * end. Not while a checkpoint stores maps: what the log says nothing of must be in them or not
-     * as a whole.
+     * end of a pass. Another one waits for the device's other mirrors. Not while a checkpoint
+     * stores maps: what the log says nothing of must be in them or not as a whole.
      */
     boolean tidy(int count) {
         int left = count;
         long fetches = device.cache.fetches() + MOST_FETCHES;
-        while (tidied < head.pages() && left > 0 && device.cache.fetches() < fetches) {
+        int end = Math.min(head.pages(), tidied + MOST_CHECKED);
+        while (tidied < end && left > 0 && device.cache.fetches() < fetches) {
             expectBoth(tidied + AHEAD);
-            left -= tidyPage(tidied) ? 1 : 0;
+            left -= isInPass(tidied) && tidyPage(tidied) ? 1 : 0;
             tidied++;
         }
         if (tidied < head.pages()) {
@@ -448,12 +486,26 @@ final class Past {
             maps.removeLast();
             layers.removeLast().index().clear();
         }
+        tidied = 0;
+        passAfter = nextPassAfter;
+        nextPassAfter = NO_PAGE;
+        device.untidy.remove(this);
+        if (passAfter != NO_PAGE) {
+            device.untidy.add(this);
+        }
         return true;
     }
 
+    private boolean isInPass(int number) {
+        return passAfter == EVERY_PAGE || head.holdsChange(number, passAfter);
+    }
+
     private void expectBoth(int number) {
+        if (number >= head.pages() || !isInPass(number)) {
+            return;
+        }
         for (BlockMap layer : layers) {
-            if (number < head.pages() && layer.index().get(number) != null) {
+            if (layer.index().get(number) != null) {
                 layer.expect(number);
                 head.expect(number);
             }

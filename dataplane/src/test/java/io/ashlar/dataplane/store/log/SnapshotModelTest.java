@@ -254,6 +254,9 @@ class SnapshotModelTest {
                     what);
             checkChanges(mirror, cut);
         }
+        if (left < 0 && stale.isEmpty()) {
+            assertEquals(0, UnneededVersions.on(device));
+        }
     }
 
     /** Since any snapshot, most of which are long gone. */

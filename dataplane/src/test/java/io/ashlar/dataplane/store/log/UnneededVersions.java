@@ -1,0 +1,27 @@
+package io.ashlar.dataplane.store.log;
+
+import io.ashlar.common.block.Blocks;
+import java.util.List;
+
+/** Finds what a device keeps for snapshots that it does not have. */
+final class UnneededVersions {
+
+    private UnneededVersions() {}
+
+    /** How many old versions no snapshot needs, when the device has nothing left to do. */
+    static long on(BenchDevice device) {
+        device.pass(1);
+        long unneeded = 0;
+        for (MirrorState mirror : device.device().mirrors.values()) {
+            for (int page = 0; page < mirror.map.pages(); page++) {
+                List<MapPage> old = mirror.past.old(page);
+                for (int i = 0; i < Blocks.PER_PAGE && !old.isEmpty(); i++) {
+                    int index = i;
+                    unneeded += old.stream().filter(layer -> layer.knows(index)).count();
+                    unneeded -= mirror.past.needed(old, page, index).size();
+                }
+            }
+        }
+        return unneeded;
+    }
+}
