@@ -24,6 +24,8 @@ final class Retries {
         }
     }
 
+    private static final Thread NO_HOOK = Thread.ofPlatform().unstarted(() -> {});
+
     private final RetryLimits limits;
     private final OptionalInt maxAttempts;
     private final S3Failures failures;
@@ -103,7 +105,17 @@ final class Retries {
     }
 
     private boolean hasLongWindow() {
-        return answered && !givenUp;
+        return answered && !givenUp && !isShuttingDown();
+    }
+
+    /** After Ctrl-C a shutdown hook releases the lock, and nothing can interrupt that. */
+    private static boolean isShuttingDown() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(NO_HOOK);
+            return false;
+        } catch (IllegalStateException _) {
+            return true;
+        }
     }
 
     /** The delay before the next attempt; throws if there is none. */

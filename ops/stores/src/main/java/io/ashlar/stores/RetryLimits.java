@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param window for a store that has answered before, from the request's first failure
  * @param shortWindow for a store that has never answered, or that was given up on and has not
- *     recovered; also the time that such a store has for a response
+ *     recovered, and while the process shuts down; also the time that such a store has for a
+ *     response
  * @param stall an attempt without progress for this long has failed
  * @param firstDelay the backoff doubles from here
  * @param maxDelay to here

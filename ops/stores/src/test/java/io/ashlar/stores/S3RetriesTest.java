@@ -2,6 +2,7 @@ package io.ashlar.stores;
 
 import static io.ashlar.stores.BucketServer.error;
 import static io.ashlar.stores.BucketServer.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,6 +48,24 @@ class S3RetriesTest extends OnBucket {
             exchange.getResponseBody().flush();
             then.handle(exchange);
         };
+    }
+
+    private static Retries threeAttemptsOrOneInTheShortWindow() {
+        return new Retries(
+                limits(FOREVER, Duration.ZERO, FOREVER),
+                OptionalInt.of(3),
+                new S3Failures("vault", "the server", "us-east-1"),
+                () -> {},
+                _ -> {});
+    }
+
+    private static void sendFailing(Retries retries) {
+        retries.run(
+                S3Operation.READ,
+                "a",
+                _ -> {
+                    throw new UncheckedIOException(new IOException("reset"));
+                });
     }
 
     @Test
@@ -136,26 +155,39 @@ class S3RetriesTest extends OnBucket {
     /** Without a server: the short window also limits the wait for a response. */
     @Test
     void aStoreThatWasGivenUpOnHasTheShortWindowUntilItRecovers() {
-        Retries retries =
-                new Retries(
-                        limits(FOREVER, Duration.ZERO, FOREVER),
-                        OptionalInt.of(3),
-                        new S3Failures("vault", server.url(), "us-east-1"),
-                        () -> {},
-                        warnings::add);
-        Executable failing =
-                () ->
-                        retries.run(
-                                S3Operation.READ,
-                                "a",
-                                _ -> {
-                                    throw new UncheckedIOException(new IOException("reset"));
-                                });
+        Retries retries = threeAttemptsOrOneInTheShortWindow();
+        Executable failing = () -> sendFailing(retries);
         fails(ErrorCode.UNAVAILABLE, failing, "after attempt 1");
         for (int round = 0; round < 2; round++) {
             retries.run(S3Operation.READ, "a", _ -> DATA);
             fails(ErrorCode.UNAVAILABLE, failing, "after attempt 3");
             fails(ErrorCode.UNAVAILABLE, failing, "after attempt 1");
+        }
+    }
+
+    @Test
+    void aProcessThatShutsDownHasTheShortWindow() throws IOException, InterruptedException {
+        Process process =
+                new ProcessBuilder(
+                                System.getProperty("java.home") + "/bin/java",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                FailsInAShutdownHook.class.getName())
+                        .redirectErrorStream(true)
+                        .start();
+        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+        process.waitFor();
+        assertTrue(printed.contains("gave up after attempt 1 "), printed);
+    }
+
+    static final class FailsInAShutdownHook {
+
+        private FailsInAShutdownHook() {}
+
+        public static void main(String[] args) {
+            Retries retries = threeAttemptsOrOneInTheShortWindow();
+            retries.run(S3Operation.READ, "a", _ -> DATA);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> sendFailing(retries)));
         }
     }
 
