@@ -10,6 +10,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
@@ -39,8 +40,12 @@ final class RaiseClassVersion {
                                     ClassHierarchyResolver.ofResourceParsing(loader)));
             for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
                 Path copy = Path.of(args[2], file.toString());
-                Files.createDirectories(copy.getParent());
-                Files.write(copy, format.transformClass(format.parse(file), RAISE));
+                byte[] raised = format.transformClass(format.parse(file), RAISE);
+                // A rewritten class makes Maven compile the whole module again.
+                if (!Files.exists(copy) || !Arrays.equals(raised, Files.readAllBytes(copy))) {
+                    Files.createDirectories(copy.getParent());
+                    Files.write(copy, raised);
+                }
             }
         }
     }
