@@ -1,15 +1,12 @@
 package io.ashlar.ops.process;
 
 import java.nio.file.Path;
-import java.time.Duration;
 
 /** The versions that users run, each built once. {@code .ci/run} reads the commits from here. */
 enum ReleasedBuild {
     /** Has no snapshots, encryption or backups. */
     FIRST("57b2063a490294cd033a93a1e44aa43141cc11c3"),
     LATEST("72a2da16d84d76ade020a87170482e2158e1003e");
-
-    private static final Duration LIMIT = Duration.ofMinutes(10);
 
     private final String commit;
 
@@ -23,11 +20,7 @@ enum ReleasedBuild {
 
     /** Its folder {@code ops}; requires the commit in this clone. */
     Path ops() {
-        Path ops = CommitTree.of(commit).resolve("ops");
-        // Builds what is missing; the process tests forbid that to their own launcher.
-        Program.run(
-                LIMIT, "env", "-u", "ASHLAR_BUILD", ops.resolve("bin/ashlar") + "", "--version");
-        return ops;
+        return CommitTree.built("launcher", commit).resolve("ops");
     }
 
     @Override
