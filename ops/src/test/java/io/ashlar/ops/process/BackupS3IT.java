@@ -1,0 +1,49 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * {@code ops/s3-test}: the backup commands against MinIO and Garage, behind a proxy that injects
+ * faults. Logs stay in {@code target/s3-test}.
+ */
+@Tag("long")
+class BackupS3IT {
+
+    private static final Duration LIMIT = Duration.ofMinutes(20);
+
+    private static final List<String> SCENARIOS =
+            List.of(
+                    "slow-downs-and-lost-replies",
+                    "outage-during-a-backup",
+                    "missing-and-truncated-pack",
+                    "resume-after-a-kill",
+                    "prune-and-create-together",
+                    "wrong-settings");
+
+    @Test
+    void backupsSurviveTheFaultsOfRealServers() {
+        Program.require("nbdcopy", "libnbd-bin");
+        Program.require("ip", "iproute2");
+        Program.require(
+                "root".equals(System.getProperty("user.name")),
+                "only root can create a network namespace");
+        Program.requireFile(
+                Path.of("target", "s3-servers", "fetched"),
+                "MinIO and Garage: run ops/s3-test --fetch");
+        String printed = Program.run(LIMIT, Path.of("s3-test").toAbsolutePath().toString());
+        System.out.println(printed);
+        assertEquals(
+                SCENARIOS,
+                printed.lines()
+                        .filter(line -> line.contains(" passed in "))
+                        .map(line -> line.substring(0, line.indexOf(' ')))
+                        .toList(),
+                printed);
+    }
+}
