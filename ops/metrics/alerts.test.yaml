@@ -13,6 +13,10 @@ tests:
   - {series: 'ashlar_cluster_volumes_unavailable', values: '0x60'}
   - {series: 'ashlar_cluster_volumes_degraded', values: '0x60'}
   - {series: 'ashlar_server_alive{server="s1"}', values: '1x60'}
+  - {series: 'ashlar_cluster_backup_schedules', values: '0x60'}
+  - {series: 'ashlar_cluster_runners_alive', values: '0x60'}
+  - {series: 'ashlar_backup_overdue{volume="db"}', values: '0x60'}
+  - {series: 'ashlar_backup_failing{volume="db"}', values: '0x60'}
   - {series: 'ashlar_server_alive{server="s2"}', values: '1x60'}
   - {series: 'ashlar_peer_links{instance="a:1", peer="s2"}', values: '2x60'}
   - {series: 'ashlar_peer_links_wanted{instance="a:1", peer="s2"}', values: '2x60'}
@@ -118,3 +122,36 @@ tests:
   - expr: 'ALERTS{alertname!~"AshlarMetadata.*"}'
     eval_time: 170m
     exp_samples: []
+
+- name: a scheduled backup is overdue
+  interval: 15s
+  input_series:
+  - {series: 'ashlar_cluster_backup_schedules', values: '1x60'}
+  - {series: 'ashlar_cluster_runners_alive', values: '1x60'}
+  - {series: 'ashlar_backup_overdue{volume="db"}', values: '1x60'}
+  - {series: 'ashlar_backup_failing{volume="db"}', values: '1x60'}
+  promql_expr_test:
+  - expr: 'count by (alertname, volume) (ALERTS{alertstate="firing"})'
+    eval_time: 10m
+    exp_samples: [{labels: '{alertname="AshlarBackupOverdue", volume="db"}', value: 1}]
+
+- name: backups succeed and pruning fails
+  interval: 15s
+  input_series:
+  - {series: 'ashlar_backup_overdue{volume="db"}', values: '0x300'}
+  - {series: 'ashlar_backup_failing{volume="db"}', values: '1x300'}
+  promql_expr_test:
+  - expr: 'count by (alertname, volume) (ALERTS{alertstate="firing"})'
+    eval_time: 70m
+    exp_samples: [{labels: '{alertname="AshlarBackupFailing", volume="db"}', value: 1}]
+
+- name: backups are scheduled and no runner is alive
+  interval: 15s
+  input_series:
+  - {series: 'ashlar_cluster_backup_schedules', values: '1x60'}
+  - {series: 'ashlar_cluster_runners_alive', values: '0x60'}
+  - {series: 'ashlar_backup_overdue{volume="db"}', values: '0x60'}
+  promql_expr_test:
+  - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+    eval_time: 10m
+    exp_samples: [{labels: '{alertname="AshlarNoRunner"}', value: 1}]

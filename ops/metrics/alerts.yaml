@@ -122,6 +122,32 @@ groups:
       description: A firewall, a wrong address or a certificate keeps them apart.
       command: ashlar server list
 
+  # ---- backups ----
+  - alert: AshlarBackupOverdue
+    expr: max by (volume) (ashlar_backup_overdue) == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: "the scheduled backup of volume {{ $labels.volume }} is more than two periods old"
+      description: Its runs fail, take longer than the period, or wait for a runner.
+      command: ashlar backup schedules
+  - alert: AshlarBackupFailing
+    # Also finds a store that is never pruned, although its backups succeed.
+    expr: max by (volume) (ashlar_backup_failing) == 1
+    for: 1h
+    labels: {severity: warning}
+    annotations:
+      summary: "the backup schedule of volume {{ $labels.volume }} has reported an error for an hour"
+      command: ashlar backup schedules
+  - alert: AshlarNoRunner
+    expr: max(ashlar_cluster_runners_alive) == 0 and max(ashlar_cluster_backup_schedules) > 0
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: backups are scheduled, but no runner is alive
+      description: No scheduled backup is made until 'ashlar runner' is started.
+      command: ashlar backup schedules
+
   # ---- the metadata group ----
   - alert: AshlarMetadataNoLeader
     expr: (sum(ashlar_metadata_leader) or vector(0)) == 0 and on() count(up{job="ashlar-metadata"})

@@ -8,3 +8,6 @@ scrape_configs:
 - job_name: ashlar-metadata
   static_configs:
   - targets: ["server-1:9500", "server-2:9500", "server-3:9500"]
+- job_name: ashlar-runner
+  static_configs:
+  - targets: ["server-1:9502", "server-2:9502"]

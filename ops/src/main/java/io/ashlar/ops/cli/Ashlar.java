@@ -176,7 +176,7 @@ public final class Ashlar {
                 .setParameterExceptionHandler(failures)
                 .setOut(out)
                 .setErr(err);
-        for (String lasting : List.of("server", "metadata", "attach")) {
+        for (String lasting : List.of("server", "metadata", "attach", "runner")) {
             Optional.ofNullable(ashlar.getSubcommands().get(lasting))
                     .ifPresent(command -> command.addMixin("config", new ConfigOption()));
         }

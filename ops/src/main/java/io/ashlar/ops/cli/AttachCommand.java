@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
 import io.ashlar.ops.daemon.ServiceManager;

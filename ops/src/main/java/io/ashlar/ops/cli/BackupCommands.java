@@ -82,10 +82,11 @@ final class BackupCommands {
                 store,
                 backups ->
                         new BackupsReport(
-                                List.of(
-                                        row(
-                                                new BackupRun(session, err)
-                                                        .create(backups, what, full)))));
+                                List.of(row(backupRun(store).create(backups, what, full)))));
+    }
+
+    private BackupRun backupRun(StoreOptions store) {
+        return new BackupRun(session, err, store.location(), warnings);
     }
 
     @Command(name = "list", description = "Lists the backups of a volume, or all.")
@@ -239,9 +240,7 @@ final class BackupCommands {
                 store,
                 backups ->
                         new BackupChecks(backups)
-                                .repair(
-                                        volume,
-                                        () -> new BackupRun(session, err).repair(backups, volume)),
+                                .repair(volume, () -> backupRun(store).repair(backups, volume)),
                 report ->
                         Optional.of(report.damaged().size())
                                 .filter(damaged -> damaged > 0)

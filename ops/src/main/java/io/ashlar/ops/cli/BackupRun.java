@@ -6,6 +6,8 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.SnapshotSource;
@@ -14,6 +16,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 
 /** Makes and repairs backups, with the snapshot that they need of the cluster. */
@@ -28,8 +31,12 @@ final class BackupRun {
     private final Session session;
     private final PrintWriter err;
     private final CopyProgress progress;
+    private final String store;
+    private final Consumer<String> warnings;
 
-    BackupRun(Session session, PrintWriter err) {
+    BackupRun(Session session, PrintWriter err, String store, Consumer<String> warnings) {
+        this.store = store;
+        this.warnings = warnings;
         this.session = session;
         this.err = err;
         this.progress = new CopyProgress(session, err);
@@ -83,10 +90,36 @@ final class BackupRun {
     private Backup save(Saving saving, String snapshot, String name) {
         SnapshotSource source = new SnapshotDiff(session).source(snapshot);
         long size = source.snapshot().sizeBytes();
+        Backup backup;
         try {
-            return saving.save(session.cluster(), source, name, done -> progress.show(done, size));
+            backup =
+                    saving.save(session.cluster(), source, name, done -> progress.show(done, size));
         } finally {
             progress.end();
+        }
+        recordSuccess(source.snapshot(), name);
+        return backup;
+    }
+
+    /**
+     * The backup is good without this record, which a group of an earlier version does not know.
+     */
+    private void recordSuccess(SnapshotRow snapshot, String name) {
+        try {
+            BackupRow row =
+                    new BackupRow(
+                            snapshot.volume(),
+                            snapshot.id(),
+                            snapshot.atMillis(),
+                            StoreLocation.of(store),
+                            name);
+            session.submit(new Command.RecordBackup(row, 0, 0), Answer.Done.class);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                warnings.accept(
+                        "the backup is stored, but 'volume show' and the metrics will not know of it: "
+                                + e.getMessage());
+            }
         }
     }
 }

@@ -107,8 +107,7 @@ final class ConfigCommands {
                             names = "--for",
                             paramLabel = "COMMAND",
                             description =
-                                    "server, metadata or attach; else the one that the file's name"
-                                            + " begins with, or that knows most of its options.")
+                                    "server, metadata, runner or attach; else the one that the file's name begins with, or that knows most of its options.")
                     Optional<String> wanted) {
         CommandLine root = spec.root().commandLine();
         OptionsFile file = OptionsFile.read(path);
@@ -139,7 +138,7 @@ final class ConfigCommands {
 
     @Command(
             name = "example",
-            description = "Prints a file with all options of server, metadata or attach.")
+            description = "Prints a file with all options of server, metadata, runner or attach.")
     void example(@Parameters(paramLabel = "COMMAND") String command) {
         List<String> lines = new ArrayList<>();
         lines.add("# Options of 'ashlar " + known(command) + "', read by '--config FILE'.");

@@ -6,6 +6,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.csi.Cluster;
 import java.time.Duration;

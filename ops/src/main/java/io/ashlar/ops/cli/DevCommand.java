@@ -11,6 +11,7 @@ import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.EmbeddedCluster;
+import io.ashlar.ops.runner.Runner;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,7 +28,9 @@ import picocli.CommandLine.Option;
 /** {@code ashlar dev}: a whole cluster in one process, for a first look and for development. */
 @Command(
         name = "dev",
-        description = "Runs a whole cluster in this process: three metadata peers, three servers.")
+        description =
+                "Runs a whole cluster in this process: three metadata peers, three servers"
+                        + " and a runner.")
 final class DevCommand implements Runnable {
 
     private static final VolumePolicy POLICY = new VolumePolicy(EmbeddedCluster.MEMBERS, 1);
@@ -86,13 +89,15 @@ final class DevCommand implements Runnable {
             cluster.close();
             throw e;
         }
+        Runner runner = Runner.start("dev", cluster.group(), Optional.empty());
         welcome(cluster, System.nanoTime() - begun);
         Closeable registration = register(cluster);
         Daemon.serve(
                 "the embedded cluster",
                 readyFile,
                 () -> {
-                    try (cluster) {
+                    try (cluster;
+                            runner) {
                         registration.close();
                     }
                 });

@@ -19,6 +19,7 @@ import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LeadReport;
 import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.report.SurvivorReport;
+import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.tables.TableText;
 import java.nio.file.Path;
 import java.util.List;
@@ -317,7 +318,7 @@ final class MetadataCommand implements Runnable {
                         .orElseGet(() ->
                                 session.converse(metadata ->
                                         TableFiles.check(
-                                                to -> TableFiles.copy(metadata, to), described)));
+                                                to -> TableExport.copy(metadata, to), described)));
         session.print(report);
         return report.findings().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

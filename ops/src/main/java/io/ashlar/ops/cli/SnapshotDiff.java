@@ -10,6 +10,7 @@ import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.BulkClient;
 import io.ashlar.ops.attach.BulkExport;
 import io.ashlar.ops.backup.SnapshotSource;

@@ -33,7 +33,12 @@ final class Subcommands {
         Map<String, Supplier<Object>> all = new LinkedHashMap<>();
         all.put("volume", () -> new VolumeCommands(session, err));
         all.put("snapshot", () -> new SnapshotCommands(session, err, Confirmation.onTerminal()));
-        all.put("backup", () -> new BackupCommands(session, err, Confirmation.onTerminal()));
+        all.put(
+                "backup",
+                () ->
+                        ScheduledBackupCommands.addTo(
+                                new BackupCommands(session, err, Confirmation.onTerminal()),
+                                session));
         all.put("bench", () -> new BenchCommand(session, err));
         all.put("attach", () -> new AttachCommand(session));
         all.put("detach", () -> new DetachCommand(session));
@@ -48,6 +53,7 @@ final class Subcommands {
         all.put("device", () -> new DeviceCommands(session));
         all.put("settings", () -> new SettingsCommand(session));
         all.put("metadata", () -> daemon(new MetadataCommand(session), arguments));
+        all.put("runner", () -> new RunnerCommand(session));
         all.put("dev", () -> new DevCommand(session, devClusters, out));
         all.put("train", () -> new TrainCommand(session, err));
         all.put("config", () -> new ConfigCommands(session));

@@ -2,9 +2,7 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
-import io.ashlar.metadata.api.Query.CopyTables;
 import io.ashlar.metadata.catalog.TableCopy;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.raft.FirstPeer;
@@ -15,12 +13,12 @@ import io.ashlar.ops.report.RebuildReport;
 import io.ashlar.ops.tables.Agreement;
 import io.ashlar.ops.tables.Rebuild;
 import io.ashlar.ops.tables.Survey;
+import io.ashlar.ops.tables.TableExport;
 import io.ashlar.ops.tables.TableText;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Files with the mapping tables: from the group or the devices, and into a new peer. */
@@ -30,20 +28,7 @@ final class TableFiles {
 
     /** Writes the tables as the group has them now. */
     static void export(MetadataClient metadata, Path file) {
-        TableText.write(file, TableText.Source.GROUP, to -> copy(metadata, to));
-    }
-
-    /** Gives every row as it was at one moment. */
-    static void copy(MetadataClient metadata, Consumer<? super TableRow> to) {
-        UUID copy = UUID.randomUUID();
-        boolean last = false;
-        for (int part = 0; !last; part++) {
-            Answer.TablePart answer =
-                    Session.accept(
-                            metadata.ask(new CopyTables(copy, part)), Answer.TablePart.class);
-            answer.rows().forEach(to);
-            last = answer.last();
-        }
+        TableText.write(file, TableText.Source.GROUP, to -> TableExport.copy(metadata, to));
     }
 
     /**

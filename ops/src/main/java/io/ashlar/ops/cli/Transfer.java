@@ -6,6 +6,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.report.TransferReport;
 import io.ashlar.ops.tool.Tool;
 import java.nio.file.Path;

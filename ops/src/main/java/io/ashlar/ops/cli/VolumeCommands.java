@@ -175,7 +175,7 @@ final class VolumeCommands {
         session.print(
                 session.converse(metadata -> {
                     VolumeView view = Renewal.view(metadata.ask(new ShowVolume(name)));
-                    VolumeReport report = VolumeReport.of(view);
+                    VolumeReport report = VolumeReport.of(view).withBackups(metadata);
                     return view.volume()
                             .origin()
                             .map(origin -> report.ofClone(name(metadata, origin)))

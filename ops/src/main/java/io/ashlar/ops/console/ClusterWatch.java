@@ -155,7 +155,7 @@ public final class ClusterWatch {
                             .tables
                             .map(tables ->
                                     new Detail(
-                                            VolumeReport.of(view),
+                                            VolumeReport.of(view).withBackups(metadata),
                                             VolumeDiagnosis.of(view, tables)))
                             .map(detail -> Content.json(Json.line(detail)));
             case Answer.Rejected(ErrorCode code, _) when code == ErrorCode.NOT_FOUND ->

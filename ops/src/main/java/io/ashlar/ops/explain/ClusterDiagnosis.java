@@ -50,6 +50,7 @@ public final class ClusterDiagnosis {
                 all.add(Explanation.of("cluster", List.of(felt.finding(headline)), ""));
             }
         });
+        BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
         all.sort(Comparator.comparing(Explanation::urgency));
         return List.copyOf(all);
     }

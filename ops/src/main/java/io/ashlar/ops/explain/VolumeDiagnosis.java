@@ -162,6 +162,7 @@ public final class VolumeDiagnosis {
                 .filter(problem -> problem.subject().equals(view.volume().name()))
                 .map(VolumeDiagnosis::schedule)
                 .forEach(findings::add);
+        findings.addAll(BackupDiagnosis.of(cluster.problems(), view.volume().name()));
         return findings;
     }
 

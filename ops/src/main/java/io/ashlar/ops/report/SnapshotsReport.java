@@ -25,7 +25,8 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
      * @param state {@code taken}, or {@code planned} until it is
      * @param group the same number for snapshots that show several volumes at one instant; 0 for
      *     one that was taken alone
-     * @param schedule which made it, as in {@code ashlar snapshot schedules}; 0 if somebody did
+     * @param schedule which made it, as in {@code ashlar snapshot schedules} or {@code ashlar
+     *     backup schedules}; 0 if somebody did
      */
     public record Snapshot(
             String volume,
@@ -84,7 +85,7 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
     }
 
     /** In the largest unit of which there are at least two. */
-    private static String age(long seconds) {
+    static String age(long seconds) {
         Duration age = Duration.ofSeconds(seconds);
         if (age.toDays() >= 2) {
             return age.toDays() + "d";

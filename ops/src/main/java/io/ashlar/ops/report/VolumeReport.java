@@ -1,7 +1,13 @@
 package io.ashlar.ops.report;
 
 import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
@@ -33,6 +39,8 @@ import java.util.stream.Collectors;
  * @param limits what clients may ask for, if there is a limit
  * @param origin the snapshot of which it is a clone, as VOLUME@NAME, while it needs that
  * @param masterKey which one wraps the volume's key, if the volume is encrypted
+ * @param lastBackup the last good one; only {@code volume show} and the console ask for it
+ * @param backupSchedules the same for its schedules
  */
 public record VolumeReport(
         String name,
@@ -48,8 +56,57 @@ public record VolumeReport(
         List<SnapshotsReport.Snapshot> snapshots,
         Optional<Limits> limits,
         Optional<String> origin,
-        Optional<String> masterKey)
+        Optional<String> masterKey,
+        Optional<LastBackup> lastBackup,
+        List<BackupSchedule> backupSchedules)
         implements Report {
+
+    /** Without backups. */
+    public VolumeReport(
+            String name,
+            long id,
+            long size,
+            long extentSize,
+            int minInSync,
+            Optional<String> coordinator,
+            long epoch,
+            List<String> uris,
+            List<Extent> extents,
+            List<Mirror> mirrors,
+            List<SnapshotsReport.Snapshot> snapshots,
+            Optional<Limits> limits,
+            Optional<String> origin,
+            Optional<String> masterKey) {
+        this(
+                name,
+                id,
+                size,
+                extentSize,
+                minInSync,
+                coordinator,
+                epoch,
+                uris,
+                extents,
+                mirrors,
+                snapshots,
+                limits,
+                origin,
+                masterKey,
+                Optional.empty(),
+                List.of());
+    }
+
+    /**
+     * A schedule that backs this volume up.
+     *
+     * @param failure what went wrong in its last run; empty if nothing did
+     */
+    public record BackupSchedule(String store, String period, String failure) {
+        private String text() {
+            return "\nscheduled every %s to %s%s"
+                    .formatted(period, store, failure.isEmpty() ? "" : "; last error: " + failure);
+        }
+    }
 
     /** For all clients together; 0: no limit. */
     public record Limits(long iops, long bytesPerSecond, long burstSeconds) {
@@ -157,7 +214,49 @@ public record VolumeReport(
                 snapshots,
                 limits,
                 Optional.of(snapshot),
-                masterKey);
+                masterKey,
+                lastBackup,
+                backupSchedules);
+    }
+
+    /**
+     * The same with its backups; unchanged if the group is of a version that records none.
+     *
+     * @throws StorageException if the group refuses for another reason, since a report without
+     *     backups would claim that there are none
+     */
+    public VolumeReport withBackups(MetadataClient metadata) {
+        Answer reply = metadata.ask(new Query.ListJobs(List.of(new VolumeId(id))));
+        if (reply instanceof Answer.Rejected(ErrorCode code, String message)) {
+            if (code == ErrorCode.WRONG_VERSION) {
+                return this;
+            }
+            throw new StorageException(code, message);
+        }
+        Answer.Jobs answer = (Answer.Jobs) reply;
+        return new VolumeReport(
+                name,
+                id,
+                size,
+                extentSize,
+                minInSync,
+                coordinator,
+                epoch,
+                uris,
+                extents,
+                mirrors,
+                snapshots,
+                limits,
+                origin,
+                masterKey,
+                LastBackup.of(answer),
+                answer.jobs().stream()
+                        .map(job ->
+                                new BackupSchedule(
+                                        job.task().store(),
+                                        job.recurrence().every().toString(),
+                                        job.state().failure()))
+                        .toList());
     }
 
     private static List<String> uris(VolumeView view) {
@@ -280,9 +379,19 @@ public record VolumeReport(
                 + origin.map(from -> "\n\nclone of\n" + from).orElse("")
                 + limits.map(set -> "\n\nlimit for all clients\n" + set.text()).orElse("")
                 + masterKey.map(key -> "\n\nencrypted\nmaster key " + key).orElse("")
+                + backups()
                 + (snapshots.isEmpty()
                         ? ""
                         : "\n\nsnapshots\n" + new SnapshotsReport(snapshots).text());
+    }
+
+    private String backups() {
+        if (lastBackup.isEmpty() && backupSchedules.isEmpty()) {
+            return "";
+        }
+        return "\n\nlast good backup\n"
+                + lastBackup.map(LastBackup::text).orElse("none")
+                + backupSchedules.stream().map(BackupSchedule::text).collect(Collectors.joining());
     }
 
     /** Nothing in most lives of most volumes. */

@@ -1,5 +1,5 @@
 import { element, show } from './dom.js';
-import { HEALTH, bytes, count, sentence } from './words.js';
+import { HEALTH, bytes, count, past, sentence } from './words.js';
 
 /** So many rows are drawn at once; the rest waits for a filter or a word. */
 const STEP = 200;
@@ -119,11 +119,19 @@ function detail() {
   return [
     ...findings,
     element('p', {}, explanation.outlook),
+    element('p', {}, backups(volume)),
     element('table', {},
       element('thead', {}, element('tr', {}, ...['Mirror on', 'Extent', 'State'].map((title) => element('th', { scope: 'col' }, title)))),
       element('tbody', {}, ...mirrors)),
     element('p', {}, 'Attach at ', ...volume.uris.flatMap((uri, i) => [i ? ' or ' : '', element('code', {}, uri)])),
   ];
+}
+
+function backups({ lastBackup, backupSchedules }) {
+  const last = lastBackup
+    ? `Last good backup: ${past(Date.now() - 1000 * lastBackup.ageSeconds)} ago, in ${lastBackup.store}.`
+    : 'No backup is recorded.';
+  return [last, ...backupSchedules.map(({ period, store }) => `Scheduled every ${period} to ${store}.`)].join(' ');
 }
 
 function mirrorState(mirror) {

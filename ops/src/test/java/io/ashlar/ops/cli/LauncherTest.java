@@ -94,7 +94,8 @@ class LauncherTest {
                 common.addAll(List.of(option.longestName(), "value"));
             }
         }
-        List<List<String>> daemons = List.of(List.of("metadata"), List.of("server"));
+        List<List<String>> daemons =
+                List.of(List.of("metadata"), List.of("server"), List.of("runner"));
         List<List<String>> commands = commands(ashlar(), List.of());
         assertTrue(commands.containsAll(daemons), commands::toString);
 

@@ -147,6 +147,10 @@ class PackageIT {
         machines.run(1, "test \"$(stat -c %U /var/lib/ashlar/server)\" = ashlar");
         machines.run(1, "! test -e /bin/kill && systemctl reload ashlar-metadata ashlar-server");
         machines.run(1, "systemctl show --property Wants ashlar-attach@demo | grep remote-fs-pre");
+        machines.run(1, "install -d -o ashlar /var/lib/ashlar/backups");
+        machines.run(1, "systemctl enable --now ashlar-runner");
+        machines.run(1, "ashlar backup schedule demo --every 1w --store /var/lib/ashlar/backups");
+        machines.run(1, "ashlar backup run demo && ashlar backup unschedule demo");
     }
 
     /** And answers Prometheus from then on: its exporter needs more of Java than all else. */

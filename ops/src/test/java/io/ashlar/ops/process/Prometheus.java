@@ -61,8 +61,12 @@ final class Prometheus implements AutoCloseable {
                 scrape_configs:
                 - {job_name: ashlar-server, static_configs: [{targets: %s}]}
                 - {job_name: ashlar-metadata, static_configs: [{targets: %s}]}
+                - {job_name: ashlar-runner, static_configs: [{targets: %s}]}
                 """
-                        .formatted(targets(daemons, "server"), targets(daemons, "metadata")));
+                        .formatted(
+                                targets(daemons, "server"),
+                                targets(daemons, "metadata"),
+                                targets(daemons, "runner")));
         String address = "127.0.0.1:" + freePort();
         Program program =
                 Program.start(

@@ -55,13 +55,27 @@ class PrometheusIT {
         try (LocalCluster cluster =
                         LocalCluster.startWith(
                                 "prometheus",
-                                List.of("--metrics", "--device-bytes", 96 * MIB + ""));
+                                List.of(
+                                        "--metrics",
+                                        "--runners",
+                                        "1",
+                                        "--device-bytes",
+                                        96 * MIB + ""));
                 Prometheus prometheus = Prometheus.start(scratch, cluster.env().get("metrics"))) {
             cluster.ashlar("volume", "create", "db", "--size", "16MiB");
+            String store = scratch.resolve("store").toString();
+            Files.createDirectory(Path.of(store));
+            cluster.ashlar("backup", "schedule", "db", "--every", "1w", "--store", store);
+            cluster.ashlar("backup", "run", "db");
             try (Writer writer =
                     Writer.start(cluster.uri("server-1", "db"), cluster.uri("server-2", "db"))) {
                 writer.awaitMore(100, LIMIT);
                 allIsWell(prometheus);
+
+                cluster.kill("runner-1");
+                prometheus.awaitFiring("the runner is killed", "AshlarNoRunner");
+                cluster.ashlar("backup", "unschedule", "db");
+                prometheus.awaitFiring("no schedule needs it");
 
                 // A server dies, with the only mirror of a volume.
                 String holder = volumeOfOneMirror(cluster, "server-1");
@@ -105,7 +119,7 @@ class PrometheusIT {
 
     private static void allIsWell(Prometheus prometheus) throws Exception {
         Await.until(
-                "all are scraped", LIMIT, () -> prometheus.query("up == 1").size(), n -> n == 6);
+                "all are scraped", LIMIT, () -> prometheus.query("up == 1").size(), n -> n == 7);
         Await.until(
                 "all rules are evaluated",
                 LIMIT,

@@ -1,4 +1,4 @@
-package io.ashlar.ops.cli;
+package io.ashlar.ops.attach;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

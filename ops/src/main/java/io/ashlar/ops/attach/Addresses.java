@@ -1,4 +1,4 @@
-package io.ashlar.ops.cli;
+package io.ashlar.ops.attach;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Where clients reach a volume. */
-final class Addresses {
+public final class Addresses {
 
     private Addresses() {}
 
@@ -23,12 +23,12 @@ final class Addresses {
      *
      * @throws StorageException {@code UNAVAILABLE} if no server is alive
      */
-    static List<HostPort> of(VolumeView view, List<ServerRow> servers) {
+    public static List<HostPort> of(VolumeView view, List<ServerRow> servers) {
         return of(view.volume().lease().holder().map(Holder::server), servers);
     }
 
     /** The same for a volume that this server serves, if one does. */
-    static List<HostPort> of(Optional<ServerId> coordinator, List<ServerRow> servers) {
+    public static List<HostPort> of(Optional<ServerId> coordinator, List<ServerRow> servers) {
         List<HostPort> addresses =
                 servers.stream()
                         .filter(server -> server.state() == ServerState.ALIVE)

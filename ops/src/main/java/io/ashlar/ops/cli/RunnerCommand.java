@@ -1,0 +1,79 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.daemon.HangupSignal;
+import io.ashlar.ops.daemon.Scraped;
+import io.ashlar.ops.runner.Runner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ashlar runner}: the daemon that runs scheduled backups. */
+@Command(
+        name = "runner",
+        description = {
+            "Runs scheduled backups, one at a time.",
+            "Each runner needs the stores, key files and S3 credentials of all schedules."
+        })
+final class RunnerCommand implements Runnable {
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+    private final Session session;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "Shown in 'backup schedules' and events (the host name).")
+    private Optional<String> name = Optional.empty();
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            description = "Where Prometheus may read the metrics (nowhere).")
+    private Optional<HostPort> metrics = Optional.empty();
+
+    @Option(
+            names = "--ready-file",
+            paramLabel = "FILE",
+            description = "Written when the metadata group has accepted the runner.")
+    private Optional<Path> readyFile = Optional.empty();
+
+    RunnerCommand(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public void run() {
+        Optional<TlsFiles> tls = session.tls();
+        HangupSignal.reads(tls.stream().toList());
+        Scraped scraped = new Scraped(metrics);
+        String chosen = name.orElseGet(RunnerCommand::hostName);
+        Runner runner = Runner.start(chosen, session.namedGroup(), tls);
+        try {
+            runner.awaitRegistered();
+        } catch (InterruptedException e) {
+            runner.close();
+            Thread.currentThread().interrupt();
+            return;
+        }
+        scraped.serve("runner " + chosen, readyFile, runner, runner::exportMetrics);
+    }
+
+    private static String hostName() {
+        try {
+            return Files.readString(HOST_NAME).strip();
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO,
+                    "cannot read the host name (%s): add --name NAME".formatted(Reason.of(e)),
+                    e);
+        }
+    }
+}

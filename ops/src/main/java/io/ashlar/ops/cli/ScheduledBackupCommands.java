@@ -1,0 +1,160 @@
+package io.ashlar.ops.cli;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Recurrence;
+import java.time.LocalTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code ashlar backup schedule}, {@code schedules}, {@code unschedule} and {@code run}. */
+final class ScheduledBackupCommands {
+    private ScheduledBackupCommands() {}
+
+    /** Adds them to the command {@code backup}. */
+    static CommandLine addTo(Object backup, Session session) {
+        return new CommandLine(backup)
+                .addSubcommand(new Schedule(session))
+                .addSubcommand(new Schedules(session))
+                .addSubcommand(new Unschedule(session))
+                .addSubcommand(new RunNow(session));
+    }
+
+    @Command(
+            name = "schedule",
+            description = {
+                "Has the cluster's runners back up volumes periodically, starting now.",
+                "Volumes that are named together are captured at one instant. The store and the key file are paths on the runners. Without a --keep option nothing is pruned. Repeating the command for the same volumes and store replaces all settings."
+            })
+    static final class Schedule implements Runnable {
+        private final Session session;
+
+        @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME")
+        private List<String> volumes = new ArrayList<>();
+
+        @Option(
+                names = "--every",
+                required = true,
+                paramLabel = "PERIOD",
+                description = "For example 15min, 1h, 1d or 1w.")
+        private Optional<Period> every = Optional.empty();
+
+        @Option(
+                names = "--at",
+                defaultValue = "00:00",
+                paramLabel = "HH:MM",
+                description =
+                        "The time of day, in UTC, from which periods are counted (${DEFAULT-VALUE}).")
+        private LocalTime at = LocalTime.MIDNIGHT;
+
+        @Mixin private StoreOptions store = new StoreOptions();
+        @Mixin private RetentionOptions retention = new RetentionOptions();
+
+        Schedule(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public void run() {
+            Recurrence recurrence = new Recurrence(every.orElseThrow(), at.toSecondOfDay());
+            BackupTask.Keep keep =
+                    retention
+                            .retention()
+                            .map(rules ->
+                                    new BackupTask.Keep(
+                                            rules.last(),
+                                            rules.hourly(),
+                                            rules.daily(),
+                                            rules.weekly(),
+                                            rules.monthly()))
+                            .orElse(BackupTask.Keep.ALL);
+            BackupTask task =
+                    new BackupTask(
+                            StoreLocation.of(store.location()),
+                            store.key().map(StoreLocation::absolute).orElse(""),
+                            keep);
+            session.print(ScheduledBackups.use(session, all -> all.set(volumes, recurrence, task)));
+        }
+    }
+
+    @Command(
+            name = "schedules",
+            description = "Lists backup schedules, their last results, and the runners.")
+    static final class Schedules implements Runnable {
+        private final Session session;
+
+        Schedules(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public void run() {
+            session.print(ScheduledBackups.use(session, ScheduledBackups::list));
+        }
+    }
+
+    /** Selects existing schedules. */
+    static final class Selection {
+        @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME")
+        private List<String> volumes = new ArrayList<>();
+
+        @Option(
+                names = "--store",
+                paramLabel = "STORE",
+                description = "Only the schedule for this store.")
+        private Optional<String> store = Optional.empty();
+
+        private Optional<String> location() {
+            return store.map(StoreLocation::of);
+        }
+    }
+
+    @Command(
+            name = "unschedule",
+            description =
+                    "Removes the backup schedules of exactly these volumes, and cancels their runs. The backups stay.")
+    static final class Unschedule implements Runnable {
+        private final Session session;
+        @Mixin private Selection which = new Selection();
+
+        Unschedule(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public void run() {
+            session.print(
+                    ScheduledBackups.use(
+                            session, all -> all.remove(which.volumes, which.location())));
+        }
+    }
+
+    @Command(
+            name = "run",
+            description =
+                    "Runs the backup schedules of these volumes now, and waits for the result.")
+    static final class RunNow implements Runnable {
+        private final Session session;
+        @Mixin private Selection which = new Selection();
+
+        @Option(names = "--no-wait", description = "Returns as soon as the run is requested.")
+        private boolean noWait;
+
+        RunNow(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public void run() {
+            session.print(
+                    ScheduledBackups.use(
+                            session, all -> all.run(which.volumes, which.location(), !noWait)));
+        }
+    }
+}

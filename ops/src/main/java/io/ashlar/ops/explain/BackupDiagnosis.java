@@ -1,0 +1,59 @@
+package io.ashlar.ops.explain;
+
+import io.ashlar.metadata.model.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What is wrong with scheduled backups. */
+final class BackupDiagnosis {
+    private static final String RETRIED =
+            "A failed backup is retried, at most a quarter of its period later.";
+    private static final String LOOK =
+            "See 'ashlar backup schedules'; after a correction, 'ashlar backup run VOLUME' tries at once.";
+
+    private BackupDiagnosis() {}
+
+    /** Of the whole cluster: one finding for all volumes, since they mostly share the cause. */
+    static Optional<Explanation> of(List<Problem> problems) {
+        List<Finding> findings = new ArrayList<>();
+        ofKind(problems, Problem.NO_RUNNER)
+                .forEach(_ ->
+                        findings.add(
+                                new Finding(
+                                        Urgency.NOTICE,
+                                        "no scheduled backup is made",
+                                        "no runner is alive",
+                                        "Due backups start when a runner does.",
+                                        "Start 'ashlar runner' on at least one machine.")));
+        List<Problem> failing = ofKind(problems, Problem.BACKUP);
+        if (!failing.isEmpty()) {
+            List<String> volumes = failing.stream().map(Problem::subject).distinct().toList();
+            findings.add(
+                    finding(
+                            "the scheduled backups of "
+                                    + Count.names(volumes, "volume")
+                                    + " fail or are overdue",
+                            failing.getFirst()));
+        }
+        return findings.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Explanation.of("backups", findings, ""));
+    }
+
+    /** Of one volume. */
+    static List<Finding> of(List<Problem> problems, String volume) {
+        return ofKind(problems, Problem.BACKUP).stream()
+                .filter(problem -> problem.subject().equals(volume))
+                .map(problem -> finding("its scheduled backup fails or is overdue", problem))
+                .toList();
+    }
+
+    private static Finding finding(String what, Problem cause) {
+        return new Finding(Urgency.NOTICE, what, cause.message(), RETRIED, LOOK);
+    }
+
+    private static List<Problem> ofKind(List<Problem> problems, String kind) {
+        return problems.stream().filter(problem -> problem.kind().equals(kind)).toList();
+    }
+}

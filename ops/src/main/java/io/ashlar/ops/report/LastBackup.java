@@ -1,0 +1,44 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.metadata.api.Answer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/**
+ * A volume's last good backup, scheduled or manual, as the metadata group has recorded it.
+ *
+ * @param name of the backup in its store
+ * @param at when its snapshot was requested
+ * @param ageSeconds how long ago that was, by the leader's clock
+ */
+public record LastBackup(String name, String store, String at, long ageSeconds) {
+    /** Of the answer for one volume. */
+    static Optional<LastBackup> of(Answer.Jobs answer) {
+        return answer.backups().stream()
+                .findFirst()
+                .map(row ->
+                        new LastBackup(
+                                row.name(),
+                                row.store(),
+                                time(row.atMillis()),
+                                age(row.atMillis(), now(answer))));
+    }
+
+    /** The leader's time; this machine's if the leader has only just been elected. */
+    static long now(Answer.Jobs answer) {
+        return answer.nowMillis() == 0 ? System.currentTimeMillis() : answer.nowMillis();
+    }
+
+    static String time(long millis) {
+        return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    static long age(long millis, long now) {
+        return Math.max(0, now - millis) / 1000;
+    }
+
+    String text() {
+        return "%s ago: %s in %s".formatted(SnapshotsReport.age(ageSeconds), name, store);
+    }
+}

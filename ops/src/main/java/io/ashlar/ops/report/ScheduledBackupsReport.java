@@ -1,0 +1,163 @@
+package io.ashlar.ops.report;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Problem;
+import java.time.LocalTime;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Backup schedules, the oldest first, and the runners that are alive.
+ *
+ * @param problems says so if there are schedules and no runner
+ */
+public record ScheduledBackupsReport(
+        List<Schedule> schedules, List<Runner> runners, List<Warning> problems) implements Report {
+
+    /**
+     * One schedule.
+     *
+     * @param volumes their names; all are captured at one instant
+     * @param key the path of the key file on the runners
+     * @param every in seconds
+     * @param period the same for people
+     * @param at the time of day, in UTC, from which periods are counted
+     * @param keep the retention; all 0 if nothing is pruned
+     * @param state {@code running}, {@code waiting} for a runner, {@code retrying} or {@code idle}
+     * @param runner that is running it now
+     * @param lastGood when the snapshots of the last successful run were requested
+     * @param ageSeconds how long ago that was
+     * @param overdue whether no run has succeeded for two periods and a minute
+     * @param next the next due time
+     * @param failures consecutive failed runs
+     * @param failure what went wrong in the last run; empty if nothing did
+     */
+    public record Schedule(
+            long id,
+            List<String> volumes,
+            String store,
+            Optional<String> key,
+            long every,
+            String period,
+            String at,
+            BackupTask.Keep keep,
+            String state,
+            Optional<String> runner,
+            Optional<String> lastGood,
+            Optional<Long> ageSeconds,
+            boolean overdue,
+            String next,
+            int failures,
+            String failure) {
+
+        private static Schedule of(Map<VolumeId, String> names, JobRow job, long now) {
+            JobState state = job.state();
+            Optional<Long> good =
+                    Optional.of(state.succeededMillis()).filter(millis -> millis != 0);
+            return new Schedule(
+                    job.id(),
+                    job.volumes().stream()
+                            .flatMap(id -> Optional.ofNullable(names.get(id)).stream())
+                            .toList(),
+                    job.task().store(),
+                    Optional.of(job.task().keyFile()).filter(file -> !file.isEmpty()),
+                    job.recurrence().every().seconds(),
+                    job.recurrence().every().toString(),
+                    LocalTime.ofSecondOfDay(job.recurrence().atSeconds()).toString(),
+                    job.task().keep(),
+                    stateOf(job, now),
+                    Optional.of(state.runnerName()).filter(_ -> state.running()),
+                    good.map(LastBackup::time),
+                    good.map(millis -> LastBackup.age(millis, now)),
+                    job.overdue(now),
+                    LastBackup.time(job.recurrence().next(now)),
+                    state.failures(),
+                    state.failure());
+        }
+
+        private static String stateOf(JobRow job, long now) {
+            JobState state = job.state();
+            if (state.running()) {
+                return "running";
+            }
+            if (state.failures() > 0 && !state.requested()) {
+                return "retrying";
+            }
+            return state.requested() || job.recurrence().due(state.startedMillis(), now)
+                    ? "waiting"
+                    : "idle";
+        }
+
+        private String keepText() {
+            Map<String, Integer> rules = new LinkedHashMap<>();
+            rules.put("last", keep.last());
+            rules.put("hourly", keep.hourly());
+            rules.put("daily", keep.daily());
+            rules.put("weekly", keep.weekly());
+            rules.put("monthly", keep.monthly());
+            rules.values().removeIf(count -> count == 0);
+            return rules.isEmpty()
+                    ? "all"
+                    : rules.entrySet().stream()
+                            .map(rule -> rule.getValue() + " " + rule.getKey())
+                            .collect(Collectors.joining(", "));
+        }
+
+        private String stateText() {
+            return state
+                    + runner.map(name -> " on " + name).orElse("")
+                    + (overdue ? ", overdue" : "")
+                    + (failure.isEmpty() ? "" : "; last error: " + failure);
+        }
+    }
+
+    /** A runner that has a session. */
+    public record Runner(String name, boolean busy) {}
+
+    /** Of the leader's answer, for volumes with these names. */
+    public static ScheduledBackupsReport of(Map<VolumeId, String> names, Answer.Jobs answer) {
+        long now = LastBackup.now(answer);
+        return new ScheduledBackupsReport(
+                answer.jobs().stream().map(job -> Schedule.of(names, job, now)).toList(),
+                answer.runners().stream()
+                        .map(row -> new Runner(row.name(), row.job() != 0))
+                        .sorted(Comparator.comparing(Runner::name))
+                        .toList(),
+                answer.runners().isEmpty() && !answer.jobs().isEmpty()
+                        ? List.of(
+                                new Warning(
+                                        Problem.NO_RUNNER,
+                                        "",
+                                        "no runner is alive, so no backup is made: start 'ashlar runner'"))
+                        : List.of());
+    }
+
+    @Override
+    public String text() {
+        TextTable table =
+                new TextTable("VOLUMES", "STORE", "EVERY", "KEEP", "LAST GOOD", "NEXT", "STATE");
+        for (Schedule s : schedules) {
+            table.row(
+                    String.join(",", s.volumes),
+                    s.store,
+                    s.period,
+                    s.keepText(),
+                    s.ageSeconds.map(age -> SnapshotsReport.age(age) + " ago").orElse("never"),
+                    s.next,
+                    s.stateText());
+        }
+        String alive =
+                runners.stream()
+                        .map(runner -> runner.name + (runner.busy ? " (busy)" : ""))
+                        .collect(Collectors.joining(", "));
+        return table + "\nrunners: " + (alive.isEmpty() ? "none" : alive) + Warning.text(problems);
+    }
+}

@@ -1,0 +1,154 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.tables.TableExport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One run of a backup job: saves each volume, stores an export of the mapping tables, and prunes.
+ * One thread calls {@link #run}; any may cancel it or read its progress.
+ */
+final class BackupJob {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupJob.class);
+
+    /** After so many volumes in a row, the store is the likely cause and the rest is not tried. */
+    private static final int MAX_CONSECUTIVE_FAILURES = 3;
+
+    /** What all runs of a runner share. */
+    record Context(
+            MetadataClient metadata,
+            Optional<TlsFiles> tls,
+            Destination.Opener stores,
+            TableExports exports,
+            RunnerClock clock) {}
+
+    private final JobRow job;
+    private final Context context;
+    private final RunCalls calls;
+    private final List<String> failures = new ArrayList<>();
+    private int saved;
+    private volatile double progress;
+
+    BackupJob(JobRow job, Context context) {
+        this.job = job;
+        this.context = context;
+        this.calls = new RunCalls(context.metadata(), context.clock());
+    }
+
+    /** Does the work, and returns the command that reports its outcome. */
+    Command.EndJob run() {
+        attempt("", this::useStore);
+        String failure = failures.isEmpty() ? "" : failures.getFirst();
+        if (failures.size() > 1) {
+            failure += " (and %d more)".formatted(failures.size() - 1);
+        }
+        return new Command.EndJob(job.id(), job.state().epoch(), complete(), failure);
+    }
+
+    private boolean complete() {
+        return saved == job.volumes().size();
+    }
+
+    private void useStore() {
+        ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+        try (Destination store = context.stores().open(cluster, job)) {
+            int consecutive = 0;
+            for (VolumeId volume : job.volumes()) {
+                if (consecutive < MAX_CONSECUTIVE_FAILURES) {
+                    consecutive = attempt("", () -> save(store, volume)) ? 0 : consecutive + 1;
+                }
+            }
+            // Retries add backups of the volumes that work, and those must not displace older ones.
+            if (complete()) {
+                attempt("the mapping tables were not exported: ", () -> exportTables(store));
+                attempt("pruning failed: ", () -> prune(store));
+            }
+        }
+    }
+
+    private void save(Destination store, VolumeId volume) {
+        progress = 0;
+        SnapshotSource source = new JobSnapshots(job, calls, context.tls()).await(volume);
+        String volumeName = source.volume().volume().name();
+        String name;
+        try {
+            name = store.save(source, this::advance);
+        } catch (StorageException e) {
+            throw job.volumes().size() == 1
+                    ? e
+                    : new StorageException(
+                            e.code(), "volume '%s': %s".formatted(volumeName, e.getMessage()), e);
+        }
+        SnapshotRow snapshot = source.snapshot();
+        BackupRow backup =
+                new BackupRow(volume, snapshot.id(), snapshot.atMillis(), job.task().store(), name);
+        calls.submit(new Command.RecordBackup(backup, job.id(), job.state().epoch()));
+        saved++;
+        LOG.info("stored backup {}@{} in {}", volumeName, name, job.task().store());
+    }
+
+    private void advance(double done) {
+        progress = done;
+    }
+
+    private void exportTables(Destination store) {
+        if (context.exports().due(job)) {
+            store.saveTables(calls.repeat(TableExport::text));
+            context.exports().stored(job);
+        }
+    }
+
+    /** With the retention as it is now: a user may have raised it during a long backup. */
+    private void prune(Destination store) {
+        calls.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class).jobs().stream()
+                .filter(now -> now.id() == job.id() && now.state().runningIn(job.state().epoch()))
+                .map(now -> now.task().keep())
+                .filter(keep -> !keep.equals(BackupTask.Keep.ALL))
+                .findFirst()
+                .ifPresent(store::prune);
+    }
+
+    /** A loop head: whatever a step throws becomes part of the outcome. False if it failed. */
+    private boolean attempt(String prefix, Runnable step) {
+        try {
+            calls.checkNotCancelled();
+            step.run();
+            return true;
+        } catch (StorageException e) {
+            failures.add(prefix + Objects.requireNonNullElse(e.getMessage(), e.code().name()));
+        } catch (RuntimeException | Error e) {
+            if (!calls.cancelled()) {
+                LOG.error("backup schedule {} failed unexpectedly", job.id(), e);
+            }
+            failures.add(prefix + e);
+        }
+        return false;
+    }
+
+    /** No further step starts; the caller interrupts the current one. */
+    void cancel() {
+        calls.cancel();
+    }
+
+    /** The part of the current volume that is done, from 0 to 1. */
+    double progress() {
+        return progress;
+    }
+}

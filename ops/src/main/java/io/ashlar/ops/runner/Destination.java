@@ -1,0 +1,32 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.ops.backup.SnapshotSource;
+import java.util.function.DoubleConsumer;
+
+/** A backup store as one run uses it. Every call may throw {@link StorageException}. */
+interface Destination extends AutoCloseable {
+    /** Opens the store of a job, whose locks belong to the job's current epoch. */
+    @FunctionalInterface
+    interface Opener {
+        Destination open(ClusterId cluster, JobRow job);
+    }
+
+    /**
+     * Backs up a snapshot, and returns the backup's name.
+     *
+     * @param progress hears the part that is done, from 0 to 1
+     */
+    String save(SnapshotSource source, DoubleConsumer progress);
+
+    /** Stores an export of the mapping tables. */
+    void saveTables(byte[] export);
+
+    /** Applies a retention to each volume that was saved through this object. */
+    void prune(BackupTask.Keep keep);
+
+    @Override
+    void close();
+}

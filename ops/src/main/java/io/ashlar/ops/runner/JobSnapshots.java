@@ -1,0 +1,75 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.attach.Addresses;
+import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.backup.SnapshotSource;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds the snapshots that the leader planned for one run, and opens them. */
+final class JobSnapshots {
+    private final JobRow job;
+    private final RunCalls calls;
+    private final Optional<TlsFiles> tls;
+
+    JobSnapshots(JobRow job, RunCalls calls, Optional<TlsFiles> tls) {
+        this.job = job;
+        this.calls = calls;
+        this.tls = tls;
+    }
+
+    /**
+     * Waits until a volume's snapshot is taken. The leader deletes one that takes over a minute.
+     *
+     * @throws StorageException {@code NOT_FOUND} if the snapshot or the volume is gone
+     */
+    SnapshotSource await(VolumeId volume) {
+        Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
+        VolumeView view = read(volume);
+        while (!snapshot(view).taken()) {
+            calls.pause(backoff.next());
+            view = read(volume);
+        }
+        List<ServerRow> servers =
+                calls.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        SnapshotRow row = snapshot(view);
+        // NBD knows only names, so each connection confirms that the name is still this snapshot's.
+        BulkExport export =
+                new BulkExport(
+                        Addresses.of(view, servers),
+                        view.volume().name() + "@" + row.name(),
+                        tls,
+                        () -> snapshot(read(volume)),
+                        BulkExport.PATIENCE);
+        return new SnapshotSource(view, row, export);
+    }
+
+    private VolumeView read(VolumeId volume) {
+        return calls.ask(new Query.ReadVolume(volume), Answer.Volume.class).view();
+    }
+
+    /** Never that of a later run: no two runs of a job start at the same time. */
+    private SnapshotRow snapshot(VolumeView view) {
+        return view.namedSnapshots().stream()
+                .filter(row ->
+                        row.schedule() == job.id() && row.atMillis() == job.state().startedMillis())
+                .findFirst()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "the snapshot of volume '%s' could not be taken, or was deleted to free space: see 'ashlar events'"
+                                        .formatted(view.volume().name())));
+    }
+}

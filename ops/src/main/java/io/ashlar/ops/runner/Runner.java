@@ -1,0 +1,156 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.raft.RaftMetadataClient;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A runner: one thread for heartbeats, and one for the job that it is running. Thread-safe. */
+public final class Runner implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
+
+    private static final Duration HEARTBEAT = Duration.ofSeconds(2);
+
+    /** While jobs are queued, the leader assigns the next one within a second. */
+    private static final Duration FAST_HEARTBEAT = Duration.ofMillis(250);
+
+    private static final int FAST_HEARTBEATS = 6;
+
+    /** Well below the session, which runs meanwhile. */
+    private static final Duration CANCEL_LIMIT = Duration.ofSeconds(5);
+
+    /** Shorter failures are elections and starts, and are not logged. */
+    private static final Duration QUIET = Duration.ofSeconds(10);
+
+    private final MetadataClient metadata;
+    private final RunnerSession session;
+    private final Metrics metrics = new Metrics();
+    private final Semaphore wake = new Semaphore(0);
+    private final CountDownLatch registered = new CountDownLatch(1);
+    private final Thread heartbeats =
+            Thread.ofPlatform().daemon().name("runner").unstarted(this::loop);
+    private volatile boolean closed;
+
+    private Runner(String name, List<HostPort> group, Optional<TlsFiles> tls) {
+        RaftMetadataClient client =
+                new RaftMetadataClient(group, RaftMetadataClient.DEFAULT_LIMIT, tls);
+        client.countIn(metrics);
+        this.metadata = client;
+        RunnerClock clock = RunnerClock.SYSTEM;
+        BackupJob.Context context =
+                new BackupJob.Context(
+                        client, tls, StoreDestination::new, new TableExports(clock), clock);
+        // Below 2^53, so that any reader of a table export keeps all digits.
+        long id = new SecureRandom().nextLong(1, 1L << 53);
+        this.session = new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release);
+        metrics.show("runner", name, RunnerReading.class, session::reading);
+    }
+
+    /**
+     * Starts a runner; it registers as soon as the metadata group accepts it.
+     *
+     * @param name for people
+     * @throws StorageException {@code INVALID} if that is no valid name
+     */
+    public static Runner start(String name, List<HostPort> group, Optional<TlsFiles> tls) {
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,126}")) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "'%s' is no name for a runner: give --name 1 to 127 letters, digits, '.', '_' or '-', beginning with a letter or digit"
+                            .formatted(name));
+        }
+        Runner runner = new Runner(name, group, tls);
+        runner.heartbeats.start();
+        return runner;
+    }
+
+    /** Waits for the first registration, however long the group takes. */
+    public void awaitRegistered() throws InterruptedException {
+        registered.await();
+    }
+
+    /** Exports the metrics through JMX. */
+    public void exportMetrics() {
+        metrics.export();
+    }
+
+    private void loop() {
+        Backoff backoff = new Backoff(FAST_HEARTBEAT, HEARTBEAT.multipliedBy(2));
+        long answeredAt = System.nanoTime();
+        String logged = "";
+        int fast = 0;
+        while (!closed) {
+            Duration pause;
+            try {
+                fast = session.step() ? FAST_HEARTBEATS : Math.max(0, fast - 1);
+                if (session.registered()) {
+                    registered.countDown();
+                }
+                if (!logged.isEmpty()) {
+                    LOG.info("the metadata group accepts this runner again");
+                }
+                logged = "";
+                answeredAt = System.nanoTime();
+                backoff.reset();
+                pause = fast > 0 ? FAST_HEARTBEAT : HEARTBEAT;
+            } catch (RuntimeException
+                    | OutOfMemoryError e) { // thrown on, it would end the heartbeats
+                String failure = describe(e);
+                if (!closed
+                        && !failure.equals(logged)
+                        && System.nanoTime() - answeredAt > QUIET.toNanos()) {
+                    LOG.warn("the runner is waiting: {}", failure);
+                    logged = failure;
+                }
+                pause = backoff.next();
+            }
+            await(pause);
+        }
+    }
+
+    private static String describe(Throwable failure) {
+        if (failure instanceof StorageException e) {
+            return e.code() == ErrorCode.WRONG_VERSION
+                    ? "it needs metadata peers of this version: " + e.getMessage()
+                    : String.valueOf(e.getMessage());
+        }
+        return failure.toString();
+    }
+
+    private void await(Duration pause) {
+        try {
+            boolean _ = wake.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // only by close()
+        }
+    }
+
+    /** Cancels the current run and ends the session. */
+    @Override
+    public void close() {
+        closed = true;
+        heartbeats.interrupt();
+        try (metrics;
+                metadata) {
+            heartbeats.join();
+            session.end();
+        } catch (StorageException e) {
+            LOG.warn("the runner's session is left to expire: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,10 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.metrics.Meaning;
+
+/** What a runner shows of itself. */
+record RunnerReading(
+        @Meaning("Whether it has a session with the metadata group.") boolean registered,
+        @Meaning("Whether it is running a job.") boolean busy,
+        @Meaning("Duration of the current run; 0 if there is none.") double runSeconds,
+        @Meaning("The part of the current volume that is done, from 0 to 1.") double progress) {}

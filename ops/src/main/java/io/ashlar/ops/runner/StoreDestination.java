@@ -1,0 +1,65 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.BackupKey;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.Retention;
+import io.ashlar.ops.backup.SnapshotSource;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+
+/** A directory or bucket, through {@link Backups}. */
+final class StoreDestination implements Destination {
+    private final ClusterId cluster;
+    private final Backups backups;
+    private final List<Backup> saved = new ArrayList<>();
+
+    /** Reads the key file again for each run, so that a corrected one needs no restart. */
+    StoreDestination(ClusterId cluster, JobRow job) {
+        BackupTask task = job.task();
+        Optional<BackupKey> key =
+                task.keyFile().isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(BackupKey.read(Path.of(task.keyFile())));
+        this.cluster = cluster;
+        this.backups =
+                Backups.open(task.store(), key)
+                        .forJob(cluster + "/" + job.id(), job.state().epoch());
+    }
+
+    @Override
+    public String save(SnapshotSource source, DoubleConsumer progress) {
+        backups.requireOwnCluster(cluster, source.volume().volume().name());
+        String name = Backups.nameAt(Instant.ofEpochMilli(source.snapshot().atMillis()));
+        Backup made = backups.create(cluster, source, name, progress);
+        saved.add(made);
+        return made.name();
+    }
+
+    @Override
+    public void saveTables(byte[] export) {
+        backups.saveTables(cluster, export);
+    }
+
+    @Override
+    public void prune(BackupTask.Keep keep) {
+        Retention retention =
+                new Retention(
+                        keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly());
+        for (Backup made : saved) {
+            backups.pruneAfter(made, retention);
+        }
+    }
+
+    @Override
+    public void close() {
+        backups.close();
+    }
+}

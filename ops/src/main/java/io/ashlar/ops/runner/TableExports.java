@@ -1,0 +1,39 @@
+package io.ashlar.ops.runner;
+
+import io.ashlar.metadata.model.JobRow;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Decides which runs store an export of the mapping tables. An export describes the whole cluster,
+ * so the jobs that share a store need only one between them. Thread-safe.
+ */
+final class TableExports {
+    private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(15);
+
+    private record Export(long job, long atNanos) {}
+
+    private final Map<String, Export> last = new HashMap<>();
+    private final RunnerClock clock;
+
+    TableExports(RunnerClock clock) {
+        this.clock = clock;
+    }
+
+    /** True unless another job exported to this store within half a period, or 15 minutes. */
+    synchronized boolean due(JobRow job) {
+        long now = clock.nanos();
+        last.values().removeIf(export -> now - export.atNanos >= LONGEST_INTERVAL.toNanos());
+        Export export = last.get(job.task().store());
+        return export == null
+                || export.job == job.id()
+                || now - export.atNanos
+                        >= Duration.ofMillis(job.recurrence().millis() / 2).toNanos();
+    }
+
+    /** This job has stored one. */
+    synchronized void stored(JobRow job) {
+        last.put(job.task().store(), new Export(job.id(), clock.nanos()));
+    }
+}

@@ -1,0 +1,42 @@
+package io.ashlar.ops.tables;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.TableRow;
+import java.io.ByteArrayOutputStream;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Reads the mapping tables of a running metadata group. */
+public final class TableExport {
+    private TableExport() {}
+
+    /**
+     * Gives every row as it was at one moment.
+     *
+     * @throws StorageException as the group or its client refuses
+     */
+    public static void copy(MetadataClient metadata, Consumer<? super TableRow> to) {
+        UUID copy = UUID.randomUUID();
+        boolean last = false;
+        for (int part = 0; !last; part++) {
+            Answer answer = metadata.ask(new Query.CopyTables(copy, part));
+            if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
+                throw new StorageException(code, message);
+            }
+            Answer.TablePart rows = (Answer.TablePart) answer;
+            rows.rows().forEach(to);
+            last = rows.last();
+        }
+    }
+
+    /** The same as the text that {@code ashlar metadata export} writes. */
+    public static byte[] text(MetadataClient metadata) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        TableText.write(text, TableText.Source.GROUP, to -> copy(metadata, to));
+        return text.toByteArray();
+    }
+}

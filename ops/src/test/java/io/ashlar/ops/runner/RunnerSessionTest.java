@@ -1,0 +1,307 @@
+package io.ashlar.ops.runner;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.ops.backup.SnapshotSource;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.DoubleConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A runner against the real catalog, with a store that records calls and fails on request. */
+@Timeout(60)
+class RunnerSessionTest {
+    private static final long ID = 1;
+    private static final BackupTask.Keep THREE = new BackupTask.Keep(3, 0, 0, 0, 0);
+
+    private final TestCatalog catalog = new TestCatalog();
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+    private final Map<String, Runnable> during = new ConcurrentHashMap<>();
+    private final Semaphore ended = new Semaphore(0);
+    private final AtomicLong nanos = new AtomicLong();
+
+    /** So many of the next commands take effect, and their reply is lost. */
+    private final AtomicInteger lostReplies = new AtomicInteger();
+
+    private final RunnerClock clock =
+            new RunnerClock() {
+                @Override
+                public long nanos() {
+                    return nanos.get();
+                }
+
+                @Override
+                public void pause(Duration time) {
+                    nanos.addAndGet(time.toNanos());
+                }
+            };
+
+    private final MetadataClient metadata =
+            new MetadataClient() {
+                @Override
+                public Answer submit(Command command) {
+                    Answer answer = catalog.submit(command);
+                    if (lostReplies.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+                        throw new StorageException(ErrorCode.UNAVAILABLE, "no answer");
+                    }
+                    return answer;
+                }
+
+                @Override
+                public Answer ask(Query query) {
+                    return catalog.ask(query);
+                }
+
+                @Override
+                public void close() {}
+            };
+
+    private final class Store implements Destination {
+        private void call(String what) {
+            calls.add(what);
+            Objects.requireNonNullElse(during.remove(what), (Runnable) () -> {}).run();
+        }
+
+        @Override
+        public String save(SnapshotSource source, DoubleConsumer progress) {
+            call("save " + source.volume().volume().name());
+            return "backup";
+        }
+
+        @Override
+        public void saveTables(byte[] export) {
+            assertTrue(new String(export, StandardCharsets.UTF_8).contains("\"sha256\""));
+            call("tables");
+        }
+
+        @Override
+        public void prune(BackupTask.Keep keep) {
+            call("prune " + keep.last());
+        }
+
+        @Override
+        public void close() {
+            call("close");
+        }
+    }
+
+    private final TableExports exports = new TableExports(clock);
+    private final RunnerSession session =
+            new RunnerSession(
+                    ID,
+                    "r1",
+                    new BackupJob.Context(
+                            metadata, Optional.empty(), (_, _) -> new Store(), exports, clock),
+                    Duration.ZERO,
+                    new Metrics(),
+                    ended::release);
+
+    private void schedule(BackupTask.Keep keep, String... volumes) {
+        Command set =
+                new Command.SetJob(
+                        List.of(volumes),
+                        new Recurrence(Period.parse("1h"), 0),
+                        new BackupTask("/backups", "", keep),
+                        0);
+        assertInstanceOf(Answer.Jobs.class, catalog.submit(set));
+    }
+
+    private void startRun() {
+        session.step();
+        catalog.start(ID);
+        session.step();
+    }
+
+    private JobState finishRun() throws InterruptedException {
+        ended.acquire();
+        assertTrue(session.step());
+        assertFalse(catalog.job().state().running());
+        assertEquals(List.of(), catalog.snapshots());
+        return catalog.job().state();
+    }
+
+    private void failAt(String call) {
+        during.put(
+                call,
+                () -> {
+                    throw new StorageException(ErrorCode.NO_SPACE, "the store is full");
+                });
+    }
+
+    /** Starts a run that stays in its backup until the result is released, interrupted or not. */
+    private Semaphore startBlockedRun() throws InterruptedException {
+        Semaphore entered = new Semaphore(0);
+        Semaphore release = new Semaphore(0);
+        during.put(
+                "save data",
+                () -> {
+                    entered.release();
+                    release.acquireUninterruptibly();
+                    calls.add("interrupted " + Thread.interrupted());
+                });
+        startRun();
+        entered.acquire();
+        return release;
+    }
+
+    @Test
+    void savesEachVolumeThenExportsTheTablesThenPrunes() throws Exception {
+        schedule(THREE, "data", "log");
+        startRun();
+        assertEquals("", finishRun().failure());
+        assertEquals(List.of("save data", "save log", "tables", "prune 3", "close"), calls);
+        assertEquals(
+                2,
+                ((Answer.Jobs) catalog.ask(new Query.ListJobs(catalog.job().volumes())))
+                        .backups()
+                        .size());
+    }
+
+    @Test
+    void prunesNothingWithoutARetention() throws Exception {
+        schedule(BackupTask.Keep.ALL, "data");
+        startRun();
+        finishRun();
+        assertEquals(List.of("save data", "tables", "close"), calls);
+    }
+
+    @Test
+    void aFailedVolumeDoesNotStopTheOthersAndNothingIsPruned() throws Exception {
+        schedule(THREE, "data", "log");
+        failAt("save data");
+        startRun();
+        JobState state = finishRun();
+        assertEquals("volume 'data': the store is full", state.failure());
+        assertEquals(1, state.failures());
+        assertEquals(List.of("save data", "save log", "close"), calls);
+    }
+
+    @Test
+    void anErrorOfTheJvmEndsTheRunAndNotTheRunner() throws Exception {
+        schedule(THREE, "data");
+        during.put(
+                "save data",
+                () -> {
+                    throw new OutOfMemoryError("planted");
+                });
+        startRun();
+        assertEquals("java.lang.OutOfMemoryError: planted", finishRun().failure());
+        startRun();
+        assertEquals("", finishRun().failure());
+    }
+
+    @Test
+    void aFailedExportIsReportedAndTheBackupCounts() throws Exception {
+        schedule(THREE, "data");
+        failAt("tables");
+        startRun();
+        JobState state = finishRun();
+        assertEquals("the mapping tables were not exported: the store is full", state.failure());
+        assertEquals(0, state.failures());
+        assertTrue(calls.contains("prune 3"));
+    }
+
+    @Test
+    void aRetentionThatWasRaisedDuringTheRunApplies() throws Exception {
+        schedule(THREE, "data");
+        during.put("save data", () -> schedule(new BackupTask.Keep(30, 0, 0, 0, 0), "data"));
+        startRun();
+        finishRun();
+        assertEquals(List.of("save data", "tables", "prune 30", "close"), calls);
+    }
+
+    @Test
+    void lostRepliesRepeatNoBackup() throws Exception {
+        schedule(THREE, "data");
+        during.put("save data", () -> lostReplies.set(3));
+        startRun();
+        ended.acquire();
+        lostReplies.set(1);
+        assertThrows(StorageException.class, session::step);
+        session.step();
+        assertEquals(List.of("save data", "tables", "prune 3", "close"), calls);
+        assertEquals(
+                catalog.job().state().startedMillis(), catalog.job().state().succeededMillis());
+    }
+
+    @Test
+    void aDeposedRunnerThatHasNotNoticedRecordsAndPrunesNothing() throws Exception {
+        schedule(THREE, "data");
+        Semaphore release = startBlockedRun();
+        catalog.submit(new Command.RemoveRunner(ID, true));
+        catalog.submit(new Command.RegisterRunner(2, "r2"));
+        catalog.start(2);
+        release.release();
+        ended.acquire();
+        session.step();
+        session.step();
+        assertEquals(List.of("save data", "interrupted false", "close"), calls);
+        assertTrue(catalog.job().state().runningIn(2));
+        assertEquals(1, catalog.snapshots().size());
+        assertEquals(
+                2, ((Answer.Jobs) catalog.ask(new Query.ListJobs(List.of()))).runners().size());
+    }
+
+    @Test
+    void aRemovedScheduleIsCancelledAndNoSecondRunStartsBesideIt() throws Exception {
+        schedule(THREE, "data");
+        Semaphore release = startBlockedRun();
+        catalog.submit(new Command.RemoveJob(catalog.job().id()));
+        schedule(THREE, "log");
+        startRun();
+        assertEquals(
+                "runner 'r1' is still busy with a cancelled backup",
+                catalog.job().state().failure());
+        release.release();
+        ended.acquire();
+        assertEquals(List.of("save data", "interrupted true", "close"), calls);
+    }
+
+    @Test
+    void aRunnerThatShutsDownHandsItsJobBackAtOnce() throws Exception {
+        schedule(THREE, "data");
+        Semaphore release = startBlockedRun();
+        session.end();
+        release.release();
+        assertTrue(catalog.job().state().requested());
+        assertEquals(List.of(), catalog.snapshots());
+    }
+
+    @Test
+    void jobsThatShareAStoreShareAnExport() {
+        schedule(THREE, "data");
+        JobRow first = catalog.job();
+        JobRow second = first.withId(first.id() + 1);
+        exports.stored(first);
+        assertTrue(exports.due(first));
+        assertFalse(exports.due(second));
+        clock.pause(Duration.ofMinutes(15));
+        assertTrue(exports.due(second));
+    }
+}
