@@ -6,10 +6,11 @@ and updates the model. It creates what it needs, so it can be drawn at any time.
 
 import dataclasses
 import pathlib
+import shutil
 from collections.abc import Callable
 from typing import TypeVar
 
-from . import csi
+from . import csi, runner
 from .capture import Capture
 from .cluster import PEERS, SERVERS
 from .commands import Json
@@ -21,6 +22,8 @@ from .task import Task
 from .volume import Change, Volume
 
 F = TypeVar("F", bound=Callable[..., object])
+
+SHARED_STORE = "store"  # operations that damage backups use a store of their own
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,8 +103,7 @@ def import_and_export(task: Task, volume: Volume) -> None:
     written = Change("write", range(task.rng.randrange(len(image.tags) // 2), len(image.tags) - 9))
     image.put(written.sectors, written.tag)
     file.write_bytes(image.render(range(len(image.tags))))
-    task.command("volume", "import", volume.name, file)
-    volume.replace(image)
+    _overwrite(task, volume, image, "volume", "import", volume.name, file)
     file.unlink()
     task.command("volume", "export", volume.name, file,
                  cleanup=lambda: file.unlink(missing_ok=True))
@@ -234,13 +236,7 @@ def delete_origin(task: Task, origin: Volume) -> None:
 @operation(exclusive=True)
 def revert(task: Task, volume: Volume) -> None:
     name = _any_snapshot(task, volume)
-    task.write(volume)
-    failures = task.failures
-    with Capture([volume]) as capture:
-        answer = task.command("snapshot", "revert", f"{volume.name}@{name}", "--force")
-    if task.failures == failures:  # else the kept snapshot may show a partial revert
-        task.verify_snapshot(answer["before"], capture.image(volume, volume.size))
-    volume.replace(volume.snapshots[name])
+    _overwrite(task, volume, volume.snapshots[name], "snapshot", "revert", f"{volume.name}@{name}")
 
 
 # Backups
@@ -255,20 +251,104 @@ def incremental_backup(task: Task, volume: Volume, base: str | None = None) -> N
 @operation(exclusive=True)
 def restore_over_volume(task: Task, volume: Volume) -> None:
     backup, image = _back_up(task, volume)
-    task.write(volume)
-    task.command("backup", "restore", backup, "--to", volume.name, "--overwrite",
-                 *_store(task, volume))
-    volume.replace(image)
+    _overwrite(task, volume, image, "backup", "restore", backup, "--to", volume.name, "--overwrite",
+               *_store(task, volume))
+
+
+@operation()
+def restore_to_file(task: Task, volume: Volume) -> None:
+    _restore_to_file(task, volume, *_back_up(task, volume))
+
+
+@operation()
+def full_backup(task: Task, volume: Volume) -> None:
+    """It must be restorable without any pack of the backup before it."""
+    store = task.name("store")
+    _back_up(task, volume, store=store)
+    earlier = _packs(task, volume, store, "*")
+    backup, image = _back_up(task, volume, store=store, full=True)
+    for pack in earlier:
+        pack.unlink(missing_ok=True)
+    _restore_to_file(task, volume, backup, image, store)
+    shutil.rmtree(_store_path(task, store))
+
+
+@operation(exclusive=True)
+def repair_backup(task: Task, volume: Volume) -> None:
+    """After a power cut all blocks may count as changed; then it starts over without a fault."""
+    store, zeroed = task.name("store"), task.rng.random() < 0.5
+
+    def attempt() -> None:
+        task.write(volume)
+        backup, image = _back_up(task, volume, store=store)
+        for pack in _packs(task, volume, store, "*-data-*"):
+            if zeroed:
+                pack.write_bytes(bytes(pack.stat().st_size))
+            else:
+                pack.unlink()
+        failures = task.failures
+        answer = task.command("backup", "repair", volume.name, *_store(task, volume, store),
+                              done_if="still damaged")
+        if not answer:
+            raise Unavailable(f"the backup {backup} is still damaged")
+        if task.failures == failures and backup.partition("@")[2] not in answer["repaired"]:
+            raise Violation(f"the repair did not notice that {backup} has lost its data")
+        _restore_to_file(task, volume, backup, image, store)
+
+    def remove_store() -> None:
+        shutil.rmtree(_store_path(task, store))
+
+    task.retry(attempt, remove_store)
+    remove_store()
+
+
+@operation()
+def delete_backup(task: Task, volume: Volume) -> None:
+    """Either of two backups that share packs is deleted, and the other is restored."""
+    backups = [_back_up(task, volume), _back_up(task, volume)]
+    task.rng.shuffle(backups)
+    (deleted, _), kept = backups
+    task.command("backup", "delete", deleted, "--yes", *_store(task, volume), done_if="NOT_FOUND")
+    rows = task.query("backup", "list", volume.name, *_store(task, volume))["backups"]
+    if any(f"{volume.name}@{row['name']}" == deleted for row in rows):
+        raise Violation(f"the deleted backup {deleted} is still listed")
+    _restore_to_file(task, volume, *kept)
 
 
 @operation()
 def prune_backups(task: Task, volume: Volume) -> None:
     _back_up(task, volume)
     newest = _back_up(task, volume)
-    task.command("backup", "prune", volume.name, "--keep", 1, *_store(task, volume),
-                 cleanup=lambda: _break_lock(task, volume))
+    task.command("backup", "prune", volume.name, "--keep", 1, *_store(task, volume))
     task.command("backup", "verify", volume.name, *_store(task, volume))
     _restore_as_new_volume(task, volume, *newest)
+
+
+@operation()
+def scheduled_backup(task: Task, volume: Volume) -> None:
+    """The first runner is killed, mostly while it has the job."""
+    world = task.world
+    with Capture([volume]) as capture:
+        with runner.running(world.cluster, world.threads, task.name("runner")) as first:
+            task.command("backup", "schedule", volume.name, "--every", "1w", "--keep", 2,
+                         *_store(task, volume))
+            world.threads.sleep(task.rng.uniform(0, 3))
+            first.kill()
+        with runner.running(world.cluster, world.threads, task.name("runner")):
+            task.command("backup", "run", volume.name)
+            task.retry(lambda: _require_idle_schedule(task, volume))
+            name = task.query("volume", "show", volume.name)["lastBackup"]["name"]
+    task.command("backup", "unschedule", volume.name, done_if="NOT_FOUND")
+    left = [row["name"] for row in task.query("snapshot", "list", volume.name)["snapshots"]
+            if row["name"].startswith("backup-") and row["schedule"]]
+    if left:
+        raise Violation(f"the scheduled backup of {volume.name} left the snapshots {left}")
+    rows = task.query("backup", "list", volume.name, *_store(task, volume))["backups"]
+    sizes = {row["name"]: row["size"] for row in rows}
+    if name not in sizes:
+        raise Violation(f"the last good backup {volume.name}@{name} is not in the store")
+    _restore_as_new_volume(task, volume, f"{volume.name}@{name}",
+                           capture.image(volume, sizes[name]))
 
 
 # The cluster
@@ -310,6 +390,13 @@ def _snapshots_named(task: Task, volume: Volume, prefix: str) -> list[Json]:
     return [row for row in rows if row["name"].startswith(prefix) and row["state"] == "taken"]
 
 
+def _require_idle_schedule(task: Task, volume: Volume) -> None:
+    """A repeated request may have caused one more run."""
+    for row in task.world.commands.attempt("backup", "schedules")["schedules"]:
+        if row["volumes"] == [volume.name] and row["state"] != "idle":
+            raise Unavailable(f"the backup schedule of {volume.name} is {row['state']}")
+
+
 def _diff(task: Task, volume: Volume, since: str, before: Image) -> None:
     name = snapshot(task, volume)
     runs = task.command("snapshot", "diff", since, f"{volume.name}@{name}")["runs"]
@@ -317,34 +404,59 @@ def _diff(task: Task, volume: Volume, since: str, before: Image) -> None:
                [(run["offset"], run["length"], run["zero"]) for run in runs])
 
 
-def _store_path(task: Task) -> pathlib.Path:
-    path = task.world.scratch / "store"
+def _overwrite(task: Task, volume: Volume, image: Image, *words: object) -> None:
+    """Runs a command that replaces the volume's content, and checks the snapshot that it keeps."""
+    task.write(volume)
+    failures = task.failures
+    with Capture([volume]) as capture:
+        answer = task.command(*words, "--force")  # the lease of the write may not have ended yet
+    if task.failures == failures:  # else the kept snapshot may show a partial overwrite
+        if not answer.get("before"):
+            raise Violation(f"{words[0]} {words[1]} kept no snapshot of {volume.name}")
+        task.verify_snapshot(answer["before"], capture.image(volume, volume.size))
+    volume.replace(image)
+
+
+def _store_path(task: Task, store: str) -> pathlib.Path:
+    path = task.world.scratch / store
     path.mkdir(exist_ok=True)
     return path
 
 
-def _store(task: Task, volume: Volume) -> list[object]:
+def _store(task: Task, volume: Volume, store: str = SHARED_STORE) -> list[object]:
     if not volume.encrypted:
-        return ["--store", _store_path(task)]
+        return ["--store", _store_path(task, store)]
     key = task.world.scratch / f"{volume.name}.key"
     key.touch(0o600)
     key.write_text("A" * 43 + "=\n")
-    return ["--store", _store_path(task), "--key", key]
+    return ["--store", _store_path(task, store), "--key", key]
 
 
-def _break_lock(task: Task, volume: Volume) -> None:
-    """The lock of a killed command would expire only after 15 minutes."""
-    (_store_path(task) / volume.name / "lock").unlink(missing_ok=True)
+def _packs(task: Task, volume: Volume, store: str, pattern: str) -> list[pathlib.Path]:
+    return list((_store_path(task, store) / volume.name / "packs").glob(pattern))
 
 
-def _back_up(task: Task, volume: Volume, source: str | None = None) -> tuple[str, Image]:
+def _back_up(task: Task, volume: Volume, source: str | None = None, store: str = SHARED_STORE,
+             full: bool = False) -> tuple[str, Image]:
     """Saves a snapshot, or else the volume in use. Returns the backup's full name and content."""
     with Capture([volume]) as capture:
         row = task.command("backup", "create", f"{volume.name}@{source}" if source else volume.name,
-                           *_store(task, volume),
-                           cleanup=lambda: _break_lock(task, volume))["backups"][-1]
+                           *["--full"] * full, *_store(task, volume, store))["backups"][-1]
     return (f"{volume.name}@{row['name']}",
             volume.snapshots[source] if source else capture.image(volume, row["size"]))
+
+
+def _restore_to_file(task: Task, volume: Volume, backup: str, image: Image,
+                     store: str = SHARED_STORE) -> None:
+    file = task.world.scratch / f"{volume.name}.restored"
+    task.command("backup", "restore", backup, "--to-file", file, *_store(task, volume, store),
+                 cleanup=lambda: file.unlink(missing_ok=True))
+    data = file.read_bytes()
+    file.unlink()
+    if len(data) != image.size:
+        raise Violation(f"the image file of {backup} has {len(data)} bytes, not {image.size}")
+    image.observe(f"the image file of {backup}", 0, data)
+    task.world.journal.count("outcomes", "bytes compared", image.size)
 
 
 def _restore_as_new_volume(task: Task, volume: Volume, backup: str, image: Image) -> None:
