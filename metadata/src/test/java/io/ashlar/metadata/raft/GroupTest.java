@@ -135,8 +135,9 @@ class GroupTest {
 
     /** Refused until all peers have said what they can. */
     private void removeAServer(int n) {
-        client.submit(register(n, 1));
-        client.submit(new Command.ExpireServer(server(n), 1));
+        TestGroup.await(() -> client.submit(register(n, 1)) instanceof Answer.Registered);
+        Command expire = new Command.ExpireServer(server(n), 1);
+        TestGroup.await(() -> client.submit(expire) instanceof Answer.Done);
         Command remove = new Command.RemoveServer(server(n));
         TestGroup.await(() -> client.submit(remove) instanceof Answer.Done);
         assertEquals(ErrorCode.NOT_FOUND, rejected(client.submit(remove)).code());

@@ -98,8 +98,8 @@ final class BackupCreation {
         });
         if (!baseline.unusable().isEmpty()) {
             store.warn(
-                    "%d packs of earlier backups of '%s' are missing or damaged, so their blocks are sent again"
-                            .formatted(baseline.unusable().size(), store.volume()));
+                    "earlier backups of '%s' have missing or damaged packs (%d), whose blocks are sent again"
+                            .formatted(store.volume(), baseline.unusable().size()));
         }
         try (NewPacks packs = new NewPacks(store)) {
             Checkpoints checkpoints = new Checkpoints(store, packs, obsolete);

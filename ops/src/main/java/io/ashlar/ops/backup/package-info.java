@@ -1,11 +1,11 @@
 /**
- * Backups of snapshots in a store outside the cluster. {@link io.ashlar.ops.backup.Backups} makes,
- * checks and restores them; {@link io.ashlar.ops.backup.SnapshotSource} tells what changed, from
- * the cluster's maps alone.
+ * Backups of snapshots in a store outside the cluster. {@code ops/docs/internals/backup-store.md}
+ * describes the format and the locking.
  *
- * <p>A store has {@link io.ashlar.ops.backup.Backup} roots, and packs ({@link
- * io.ashlar.ops.backup.PackForm}) with data and with maps: a {@link io.ashlar.ops.backup.BackupMap}
- * for each backup, which names a {@link io.ashlar.ops.backup.Leaf} for every 128 MiB.
+ * <p>{@link io.ashlar.ops.backup.Backups} is the entry point. It has one class behind each command:
+ * {@code BackupCreation}, {@code Restoration}, {@code Verification}, {@code Pruning} and {@code
+ * Repair}. {@link io.ashlar.ops.backup.SnapshotSource} reads from the cluster what has changed, and
+ * {@code VolumeStore} names and reads the objects of one volume.
  */
 @NullMarked
 package io.ashlar.ops.backup;

@@ -21,8 +21,12 @@ public record BackupPruneReport(String volume, List<String> deleted, long bytes,
     @Override
     public String text() {
         if (dryRun) {
-            return "would delete %d backups of %s, %s"
-                            .formatted(deleted.size(), volume, new ByteSize(bytes))
+            return "would delete %d %s of %s, %s"
+                            .formatted(
+                                    deleted.size(),
+                                    deleted.size() == 1 ? "backup" : "backups",
+                                    volume,
+                                    new ByteSize(bytes))
                     + deleted.stream()
                             .map(name -> "\n" + volume + "@" + name)
                             .collect(Collectors.joining());
