@@ -1,4 +1,4 @@
-"""Finds blocks in a device's log by the headers of its records (FORMAT.md).
+"""Finds blocks in a device's log by the headers of its records (device-format.md).
 
 Their bytes would not do: those of an encrypted volume tell nothing.
 """

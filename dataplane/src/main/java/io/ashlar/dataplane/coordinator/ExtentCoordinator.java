@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 
 /**
  * The protocol of one extent under one epoch: takeover, then service, until it steps down
- * (PROTOCOL.md, "Takeover"). Runs on the volume's one thread; deterministic in what it is called
+ * (protocol.md, "Takeover"). Runs on the volume's one thread; deterministic in what it is called
  * with.
  *
  * <p>Guarantees P1 to P4 for what it answers. After stepping down it answers nothing.

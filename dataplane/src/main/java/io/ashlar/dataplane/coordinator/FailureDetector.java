@@ -3,7 +3,7 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * Decides how long one extent waits for a mirror (PROTOCOL.md, "Failure detection"): briefly if its
+ * Decides how long one extent waits for a mirror (protocol.md, "Failure detection"): briefly if its
  * process is gone, until the silence limit if its server sends nothing, and until the slow limit if
  * the server is only busy. Time in which the coordinator's loop was paused does not count.
  */

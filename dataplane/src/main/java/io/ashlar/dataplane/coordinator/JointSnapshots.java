@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * This volume's part in snapshots of several volumes at one instant (PROTOCOL.md): 1. it says that
+ * This volume's part in snapshots of several volumes at one instant (protocol.md): 1. it says that
  * it is ready; 2. when all are, it holds new changes back, and says so; 3. when all do, it cuts and
  * lets them go. Whoever has held them for too long lets them go without a cut, gives the whole
  * group up, and refuses to cut when it hears late that all held.

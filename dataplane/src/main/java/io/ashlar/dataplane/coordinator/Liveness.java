@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * What one event loop knows of the servers that it has links to, and of its own pauses
- * (PROTOCOL.md, "Failure detection"). Shared by the loop's coordinators. Time is passed in, as
+ * (protocol.md, "Failure detection"). Shared by the loop's coordinators. Time is passed in, as
  * nanoseconds of a monotonic clock. Only the choice of when to remove a mirror rests on it.
  */
 public final class Liveness {

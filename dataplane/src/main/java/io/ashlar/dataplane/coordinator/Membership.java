@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who is in sync: proposes the removal of a member that is gone, stalled or slow, and the addition
- * of one that has caught up; one proposal at a time (PROTOCOL.md, "Who is in sync", H1, H20).
+ * of one that has caught up; one proposal at a time (protocol.md, "Who is in sync", H1, H20).
  */
 final class Membership {
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Reads from one in-sync mirror, so that what is answered is linearizable (P3). A read is sent when
  * no open write overlaps it; when its data is back it is answered only if the same session with a
  * member supplied it (H9), every overlapping write that got its seq meanwhile has committed (H8),
- * and every required mirror's promise holds now, after the data was read (P2, PROTOCOL.md, "Writes,
+ * and every required mirror's promise holds now, after the data was read (P2, protocol.md, "Writes,
  * reads and flushes").
  */
 final class Reads {

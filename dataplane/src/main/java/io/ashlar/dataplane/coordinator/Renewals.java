@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Renews the promises of an extent's mirrors while they are needed (PROTOCOL.md, "Idle extents").
+ * Renews the promises of an extent's mirrors while they are needed (protocol.md, "Idle extents").
  * No guarantee rests on it: whoever relies on a promise checks that it holds.
  */
 final class Renewals {

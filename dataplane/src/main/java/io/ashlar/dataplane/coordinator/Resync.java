@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one mirror back (PROTOCOL.md, "Resync"): 1. list what changed after the last shared seq,
+ * Brings one mirror back (protocol.md, "Resync"): 1. list what changed after the last shared seq,
  * on the target and on a member; 2. start: the target notes durably what is stale and receives all
  * further changes; 3. copy the stale blocks page by page, each page locked while a member reads it;
  * 4. have the target make everything durable; 5. propose it as a member.

@@ -12,7 +12,7 @@ public final class SharedHistory {
     /**
      * The highest seq up to which a mirror holds the same changes as the in-sync set: its last seq,
      * but nothing from where a later epoch began (what it wrote beyond was never acknowledged).
-     * PROTOCOL.md, "Resync" and H11.
+     * protocol.md, "Resync" and H11.
      *
      * @param last position of the mirror's newest change
      * @param history the extent's epochs and their first seqs

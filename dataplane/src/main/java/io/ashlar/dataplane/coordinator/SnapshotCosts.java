@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * What a snapshot of one extent may take of each device, asked of its mirrors before it is cut: a
- * cut that has its seq is refused by nobody (PROTOCOL.md, "Full devices").
+ * cut that has its seq is refused by nobody (protocol.md, "Full devices").
  */
 final class SnapshotCosts {
 

@@ -5,7 +5,7 @@ import java.util.Collection;
 
 /**
  * Whether devices have room for a change, decided before it gets its seq: afterwards it can be
- * refused only by a mirror that leaves the set for it (PROTOCOL.md, H15).
+ * refused only by a mirror that leaves the set for it (protocol.md, H15).
  *
  * <p>A mirror tells with its answers what room its device has; what is on its way there is taken
  * off. Other coordinators write to the same device on the strength of the same number, so that none

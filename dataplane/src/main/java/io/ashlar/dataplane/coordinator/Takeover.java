@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * From the grant to the activation (PROTOCOL.md, "Takeover"): 1. fence the in-sync mirrors; 2. keep
+ * From the grant to the activation (protocol.md, "Takeover"): 1. fence the in-sync mirrors; 2. keep
  * those that may be trusted; 3. roll them forward to the highest position among them by replaying
  * tail records under their original positions (H12); 4. propose {@code Activate}. A crash anywhere
  * before it commits has changed nothing; a session that breaks on the way begins again at 1, in the

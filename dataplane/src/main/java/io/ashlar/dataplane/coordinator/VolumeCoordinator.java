@@ -42,7 +42,7 @@ import java.util.Set;
  * extent below. Byte granularity is added by {@link ByteAccess}.
  *
  * <p>All calls on the volume's one thread. An object serves one epoch, once: after {@code resigned}
- * it does nothing more, and its epoch is never used again (PROTOCOL.md, H13).
+ * it does nothing more, and its epoch is never used again (protocol.md, H13).
  */
 public final class VolumeCoordinator {
 

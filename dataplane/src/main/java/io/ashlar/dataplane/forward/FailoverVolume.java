@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  * volume's loop.
  *
  * <p>Guarantees that a request is asked again only where its older self can take effect no more
- * (PROTOCOL.md, "Forwarding"; H17): under a later epoch, which fences the earlier one at every
+ * (protocol.md, "Forwarding"; H17): under a later epoch, which fences the earlier one at every
  * mirror before it serves, or in a later session of the same epoch, which begins when the earlier
  * one is finished. What a route answers after its loss is discarded: the request is under way
  * elsewhere.

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.forward;
 
-/** What may be unanswered at once on one link, in either direction (WIRE.md, "Forwarding"). */
+/** What may be unanswered at once on one link, in either direction (wire.md, "Forwarding"). */
 final class Limits {
 
     /** Of one piece of a read or a write; pieces begin at multiples of it. */

@@ -1,6 +1,6 @@
 /**
  * Any server serves any volume: client I/O that came to a server without the volume's lease goes on
- * to the one that has it, over the link between the two (PROTOCOL.md, "Forwarding").
+ * to the one that has it, over the link between the two (protocol.md, "Forwarding").
  *
  * <p>A <em>session</em> is what one forwarding process has open at the holder of one volume. It
  * belongs to one link and one epoch and ends with either. Sessions of a process are numbered; the

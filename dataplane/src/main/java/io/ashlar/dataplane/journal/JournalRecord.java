@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * An entry of a mirror's journal. The journal recovers to a prefix of what was appended, and
- * content, {@code last} and {@code stale} are what follows from replaying it (PROTOCOL.md, "What is
+ * content, {@code last} and {@code stale} are what follows from replaying it (protocol.md, "What is
  * durable").
  */
 public sealed interface JournalRecord {

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a coordinator asks of a mirror (PROTOCOL.md, "Mirror sessions"). Every request but {@code
+ * What a coordinator asks of a mirror (protocol.md, "Mirror sessions"). Every request but {@code
  * Fence} must belong to the session that the last {@code Fence} began.
  */
 public sealed interface MirrorRequest {

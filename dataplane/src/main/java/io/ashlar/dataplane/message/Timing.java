@@ -3,7 +3,7 @@ package io.ashlar.dataplane.message;
 import java.time.Duration;
 
 /**
- * The protocol's times (PROTOCOL.md, "Times"), all in nanoseconds of a monotonic clock. None
+ * The protocol's times (protocol.md, "Times"), all in nanoseconds of a monotonic clock. None
  * matters for durability; {@code term} and the assumed drift matter for the freshness of reads.
  *
  * @param term T: how long a promise lasts

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.message;
 import io.ashlar.common.id.VolumeId;
 
 /**
- * Client I/O on its way to the server that holds the volume's lease (PROTOCOL.md, "Forwarding").
+ * Client I/O on its way to the server that holds the volume's lease (protocol.md, "Forwarding").
  *
  * @param volume which
  * @param epoch under which the holder opened the session; 0 in {@code Open}

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One mirror: admits coordinators' sessions in the order of their epochs and applies their changes
- * without gaps (PROTOCOL.md, "Mirror sessions").
+ * without gaps (protocol.md, "Mirror sessions").
  *
  * <p>Owns the mirror's standing and session; runs on one thread. Guarantees that nothing of a
  * session takes effect after a later one was admitted: a session is admitted only when every append

@@ -4,7 +4,7 @@ import io.ashlar.dataplane.message.Timing;
 
 /**
  * Until when this mirror must not accept a higher epoch: because it promised so to its coordinator,
- * or because it may have promised so just before it died (PROTOCOL.md, H4).
+ * or because it may have promised so just before it died (protocol.md, H4).
  */
 final class Promise {
 

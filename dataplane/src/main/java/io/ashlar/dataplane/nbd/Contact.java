@@ -13,7 +13,7 @@ import java.time.Duration;
  * What this machine's kernel knows of a client's whereabouts. On the connection's loop.
  *
  * <p>A client that hears nothing gives up after a while, and sends its writes again to another
- * server. What it had sent here must not be executed after that (README.md, "Clients that went
+ * server. What it had sent here must not be executed after that (nbd.md, "Clients that went
  * elsewhere").
  */
 final class Contact {

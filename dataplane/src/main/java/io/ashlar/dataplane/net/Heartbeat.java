@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tells a link whose peer is gone without a word, frozen or cut off, from one that has nothing to
- * say (WIRE.md, "Links that fall silent"). A kernel answers for a frozen process, and a dead
+ * say (wire.md, "Links that fall silent"). A kernel answers for a frozen process, and a dead
  * machine resets nothing: only the peer's own loop can say that it is there. On the link's loop.
  */
 final class Heartbeat {

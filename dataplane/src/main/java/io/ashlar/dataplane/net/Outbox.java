@@ -11,7 +11,7 @@ import io.netty.channel.Channel;
  * filled up first, so that what is held stays close to what is waiting. On the link's loop only.
  *
  * <p>Copying is deliberate: NIO copies a heap array to direct memory anyway, and one chunk for many
- * frames spares each a buffer, a promise and an iovec (WIRE.md, "How frames are written").
+ * frames spares each a buffer, a promise and an iovec (wire.md, "How frames are written").
  */
 final class Outbox {
 

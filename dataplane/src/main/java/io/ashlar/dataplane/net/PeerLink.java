@@ -30,10 +30,10 @@ public interface PeerLink<S> {
      */
     void send(S message);
 
-    /** Whether the peer knows of clients' arrivals and roll calls (WIRE.md, version 3). */
+    /** Whether the peer knows of clients' arrivals and roll calls (wire.md, version 3). */
     boolean callsRoll();
 
-    /** Whether the peer knows of snapshots (WIRE.md, version 4). */
+    /** Whether the peer knows of snapshots (wire.md, version 4). */
     boolean keepsSnapshots();
 
     /** Ends the link. Nothing more is received; {@code down} follows, not within this call. */

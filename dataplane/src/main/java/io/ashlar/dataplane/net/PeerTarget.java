@@ -13,7 +13,7 @@ import io.ashlar.common.id.ServerId;
  */
 public record PeerTarget(ServerId server, HostPort address, int shard) {
 
-    /** The shard of a link that only asks whether the peer's process runs (WIRE.md, "Probes"). */
+    /** The shard of a link that only asks whether the peer's process runs (wire.md, "Probes"). */
     public static final int PROBE = 0xFFFF;
 
     /** Checks the bound. */

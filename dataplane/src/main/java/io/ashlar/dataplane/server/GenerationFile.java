@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file {@code generation} in a device's directory: one line of text (FORMAT.md). */
+/** The file {@code generation} in a device's directory: one line of text (device-format.md). */
 final class GenerationFile {
     private static final String NAME = "generation";
     private static final Pattern LINE =

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.shard;
 import java.time.Duration;
 
 /**
- * Decides when a link needs a probe beside it (WIRE.md, "Probes"). Time is passed in, as
+ * Decides when a link needs a probe beside it (wire.md, "Probes"). Time is passed in, as
  * nanoseconds of a monotonic clock.
  */
 final class ProbeDemand {

@@ -4,7 +4,7 @@ import io.ashlar.metadata.model.DeviceGeneration;
 
 /**
  * What a device remembers of its server's starts, to recognize that it is an older image of itself
- * (PROTOCOL.md, "Rolled-back servers"). It is stored before the server registers, so the tables
+ * (protocol.md, "Rolled-back servers"). It is stored before the server registers, so the tables
  * have either {@code own} or, if that registration did not arrive, {@code base}.
  *
  * @param base the generation that the tables had at the last start

@@ -5,7 +5,7 @@ import io.ashlar.metadata.model.Publications.Publication;
 import java.util.List;
 
 /**
- * Which clients may use a volume for as long as an epoch lasts (PROTOCOL.md, "Who may use a
+ * Which clients may use a volume for as long as an epoch lasts (protocol.md, "Who may use a
  * volume").
  *
  * @param changes how often the list had changed when the epoch began

@@ -180,7 +180,7 @@ class ForwardingTest {
         assertEquals(List.of(), pair.lastAttachment().executed);
     }
 
-    /** PROTOCOL.md, H17. */
+    /** protocol.md, H17. */
     @Test
     void aSessionOpensOnlyWhenTheRequestsOfTheOneBeforeAreFinished() {
         Pair.Link first = pair.linkUp();
@@ -205,7 +205,7 @@ class ForwardingTest {
         assertEquals(0, unanswered.answers);
     }
 
-    /** PROTOCOL.md, H17: the original of a request that was sent again is still in the network. */
+    /** protocol.md, H17: the original of a request that was sent again is still in the network. */
     @Test
     void aRequestThatComesAfterItsSessionIsDiscarded() {
         Pair.Link first = pair.linkUp();

@@ -16,7 +16,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Plans grants and releases of leases (PROTOCOL.md, "Coordinator to metadata group"; H13). */
+/** Plans grants and releases of leases (protocol.md, "Coordinator to metadata group"; H13). */
 final class LeasePlans {
 
     private LeasePlans() {}

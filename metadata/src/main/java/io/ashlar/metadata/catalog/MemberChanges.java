@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies changes of in-sync sets (PROTOCOL.md, "Coordinator to metadata group"). */
+/** Applies changes of in-sync sets (protocol.md, "Coordinator to metadata group"). */
 final class MemberChanges {
 
     private MemberChanges() {}

@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies plans of where an extent's mirrors are (PROTOCOL.md, "Mirrors that move"). */
+/** Applies plans of where an extent's mirrors are (protocol.md, "Mirrors that move"). */
 final class MirrorChanges {
 
     private MirrorChanges() {}

@@ -18,7 +18,7 @@ import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Applies operators' overrides (PROTOCOL.md, "Overrides"; P6). */
+/** Applies operators' overrides (protocol.md, "Overrides"; P6). */
 final class Overrides {
 
     private Overrides() {}

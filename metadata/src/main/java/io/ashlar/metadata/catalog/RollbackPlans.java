@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Plans and answers what detects rolled-back mirrors (PROTOCOL.md, "Rolled-back servers"). */
+/** Plans and answers what detects rolled-back mirrors (protocol.md, "Rolled-back servers"). */
 final class RollbackPlans {
     /** Mirrors of a page, and of a report of a rollback. */
     static final int MAX_ITEMS = 1000;

@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Has the coordinators of several volumes cut them at one instant (PROTOCOL.md, "Snapshots"). A
+ * Has the coordinators of several volumes cut them at one instant (protocol.md, "Snapshots"). A
  * coordinator is ready; when all are, each holds its volume's changes back; when all do, each cuts,
  * and lets them go. Whoever has held back goes on to cut or gives the group up, and never begins
  * anew: so there is one moment at which all held.

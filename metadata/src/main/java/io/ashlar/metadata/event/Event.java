@@ -496,7 +496,7 @@ public sealed interface Event {
     }
 
     /**
-     * An operator let an extent go on with other mirrors than those in sync (P6, PROTOCOL.md,
+     * An operator let an extent go on with other mirrors than those in sync (P6, protocol.md,
      * "Overrides"). The lease is free and one epoch on, so that nothing of the holder before is
      * applied any more.
      *

@@ -5,7 +5,7 @@ import io.ashlar.common.id.MirrorId;
 import java.util.List;
 
 /**
- * A change of one extent's in-sync set (PROTOCOL.md, "Coordinator to metadata group"). Its
+ * A change of one extent's in-sync set (protocol.md, "Coordinator to metadata group"). Its
  * preconditions are the lease epoch of the volume and the version of the set: both must stand as
  * named, else the event changes nothing. They stop a deposed coordinator's delayed proposal (H2).
  */

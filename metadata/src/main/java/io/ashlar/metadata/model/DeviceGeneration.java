@@ -2,7 +2,7 @@ package io.ashlar.metadata.model;
 
 /**
  * Names one start of a server with a device. The device and the tables both store it, so an image
- * of the device from before that start is recognized (PROTOCOL.md, "Rolled-back servers").
+ * of the device from before that start is recognized (protocol.md, "Rolled-back servers").
  *
  * @param number grows with every start; 0 for a device that only earlier versions have opened
  * @param token random, so that two copies of a device never have the same generation

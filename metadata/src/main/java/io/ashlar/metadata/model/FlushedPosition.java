@@ -2,7 +2,7 @@ package io.ashlar.metadata.model;
 
 /**
  * How far an extent is known to be flushed. Every in-sync mirror has reached this position on
- * stable storage, so one that ends before it was rolled back (PROTOCOL.md, "Rolled-back servers").
+ * stable storage, so one that ends before it was rolled back (protocol.md, "Rolled-back servers").
  *
  * @param epoch the flushed changes were written in this epoch or a later one; 0 if unknown
  * @param seq every change up to this one is flushed; 0 if no flush is recorded

@@ -4,7 +4,7 @@ import io.ashlar.common.id.ServerId;
 
 /**
  * Who holds a lease: one life of one data-plane process. A restarted process is another holder, so
- * that it can never reuse the epoch of the life before (PROTOCOL.md, H13).
+ * that it can never reuse the epoch of the life before (protocol.md, H13).
  *
  * @param server the server
  * @param nonce drawn at random when the process starts

@@ -132,7 +132,7 @@ class MembersTest {
         }
     }
 
-    /** PROTOCOL.md, "Resync". */
+    /** protocol.md, "Resync". */
     private static long shared(long epoch, long seq, List<EpochStart> history) {
         return history.stream()
                 .filter(start -> start.epoch() > epoch)

@@ -45,8 +45,7 @@ class PagesTest {
     private static final Pattern CLASS = Pattern.compile("([A-Z][a-z]+[A-Z]\\w*)(?:[.#]\\w+)?");
 
     /** In comments: the name of a page, and one of its headings. */
-    private static final Pattern REFERENCE =
-            Pattern.compile("([A-Z]+|ops/docs/[a-z]+)\\.md, \"([^\"]+)\"");
+    private static final Pattern REFERENCE = Pattern.compile("([\\w-]+)\\.md, \"([^\"]+)\"");
 
     private final Map<Path, String> pages = new TreeMap<>();
     private final List<String> wrong = new ArrayList<>();
@@ -105,14 +104,11 @@ class PagesTest {
     @Test
     void commentsNameHeadingsThatAreThere() throws IOException {
         Map<String, Set<String>> headings = new TreeMap<>();
-        pages.forEach((page, text) -> {
-            Path name =
-                    page.startsWith(ROOT.resolve("ops/docs"))
-                            ? ROOT.relativize(page)
-                            : page.getFileName();
-            headings.computeIfAbsent(name.toString().replace(".md", ""), n -> new HashSet<>())
-                    .addAll(groups(HEADING, text));
-        });
+        pages.forEach((page, text) ->
+                headings.computeIfAbsent(
+                                page.getFileName().toString().replace(".md", ""),
+                                _ -> new HashSet<>())
+                        .addAll(groups(HEADING, text)));
         for (Path source : files(".java")) {
             String text = Files.readString(source).replaceAll("\\s+\\*?\\s*", " ");
             REFERENCE

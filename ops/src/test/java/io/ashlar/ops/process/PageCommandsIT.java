@@ -136,7 +136,7 @@ class PageCommandsIT {
         Files.write(image, new byte[1 << 20]);
         String directory = scratch.resolve("c").toString();
         Map<String, String> own = Map.of("/tmp/c", directory, "disk.img", image.toString());
-        String commands = block("testing.md", "local-cluster start", own);
+        String commands = block("internals/testing.md", "local-cluster start", own);
         try {
             type(ROOT, "", commands);
         } finally {

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Replies to forwarded client I/O to and from frames (WIRE.md, "Forwarding"). */
+/** Replies to forwarded client I/O to and from frames (wire.md, "Forwarding"). */
 final class ForwardReplyCodec {
 
     private static final int RUN_BYTES = 16;

@@ -6,7 +6,7 @@ import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
 
-/** Forwarded client I/O to and from frames (WIRE.md, "Forwarding"). */
+/** Forwarded client I/O to and from frames (wire.md, "Forwarding"). */
 final class ForwardRequestCodec {
 
     private ForwardRequestCodec() {}

@@ -7,7 +7,7 @@ import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
 
 /**
- * The fixed head of every frame (WIRE.md, "Frame").
+ * The fixed head of every frame (wire.md, "Frame").
  *
  * @param type what follows
  * @param mirror the mirror concerned; 0 in the hello exchange

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 
-/** What a frame is. The numbers are stable and never reused (WIRE.md). */
+/** What a frame is. The numbers are stable and never reused (wire.md). */
 public enum FrameType {
     HELLO(0x01),
     WELCOME(0x02),

@@ -6,7 +6,7 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 
 /**
- * What both sides say first (WIRE.md, "Hello").
+ * What both sides say first (wire.md, "Hello").
  *
  * @param from who speaks
  * @param to whom it means to speak to

@@ -12,7 +12,7 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import java.util.List;
 
-/** Replies to and from frames (WIRE.md, "Replies"). */
+/** Replies to and from frames (wire.md, "Replies"). */
 final class ReplyCodec {
 
     private static final int MAX_MESSAGE_CHARS = 1000;

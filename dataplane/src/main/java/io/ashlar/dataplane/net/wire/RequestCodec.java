@@ -17,7 +17,7 @@ import io.ashlar.dataplane.store.Roster;
 import java.util.List;
 import java.util.Optional;
 
-/** Requests to and from frames (WIRE.md, "Requests"). */
+/** Requests to and from frames (wire.md, "Requests"). */
 final class RequestCodec {
 
     private final FrameWriter out;

@@ -1,5 +1,5 @@
 /**
- * The bytes between data-plane servers (WIRE.md has the tables): frames, and a codec for each kind.
+ * The bytes between data-plane servers (wire.md has the tables): frames, and a codec for each kind.
  */
 @NullMarked
 package io.ashlar.dataplane.net.wire;

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A bit that turns over at each kind of place that FORMAT.md names, on a device that nobody has
- * open. <em>Old</em> is what the newest checkpoint no longer needs to replay.
+ * A bit that turns over at each kind of place that device-format.md names, on a device that nobody
+ * has open. <em>Old</em> is what the newest checkpoint no longer needs to replay.
  */
 public enum Damage {
     ONE_SUPERBLOCK,
