@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,16 +71,36 @@ final class BackupJob {
     private void useStore() {
         ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
         try (Destination store = context.stores().open(cluster, job)) {
-            int consecutive = 0;
-            for (VolumeId volume : job.volumes()) {
-                if (consecutive < MAX_CONSECUTIVE_FAILURES) {
-                    consecutive = attempt("", () -> save(store, volume)) ? 0 : consecutive + 1;
-                }
+            Set<VolumeId> current = savedInThisPeriod();
+            saveAll(store, job.volumes().stream().filter(id -> !current.contains(id)).toList());
+            // Otherwise every retry would add a backup of these, and displace an older one.
+            if (failures.isEmpty()) {
+                saveAll(store, job.volumes().stream().filter(current::contains).toList());
             }
-            // Retries add backups of the volumes that work, and those must not displace older ones.
             if (complete()) {
                 attempt("the mapping tables were not exported: ", () -> exportTables(store));
                 attempt("pruning failed: ", () -> prune(store));
+            }
+        }
+    }
+
+    /** In a retry, the volumes that already have a backup of the current period in this store. */
+    private Set<VolumeId> savedInThisPeriod() {
+        if (job.state().failures() == 0) {
+            return Set.of();
+        }
+        return calls.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class).backups().stream()
+                .filter(last -> last.store().equals(job.task().store()))
+                .filter(last -> !job.recurrence().due(last.atMillis(), job.state().startedMillis()))
+                .map(BackupRow::volume)
+                .collect(Collectors.toSet());
+    }
+
+    private void saveAll(Destination store, List<VolumeId> volumes) {
+        int consecutive = 0;
+        for (VolumeId volume : volumes) {
+            if (consecutive < MAX_CONSECUTIVE_FAILURES) {
+                consecutive = attempt("", () -> save(store, volume)) ? 0 : consecutive + 1;
             }
         }
     }

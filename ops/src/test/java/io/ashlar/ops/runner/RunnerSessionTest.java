@@ -203,6 +203,31 @@ class RunnerSessionTest {
     }
 
     @Test
+    void retriesAddNoBackupsOfTheVolumesThatWork() throws Exception {
+        schedule(THREE, "data", "log");
+        for (int run = 0; run < 2; run++) {
+            failAt("save log");
+            startRun();
+            finishRun();
+        }
+        startRun();
+        assertEquals("", finishRun().failure());
+        assertEquals(
+                List.of(
+                        "save data",
+                        "save log",
+                        "close",
+                        "save log",
+                        "close",
+                        "save log",
+                        "save data",
+                        "tables",
+                        "prune 3",
+                        "close"),
+                calls);
+    }
+
+    @Test
     void anErrorOfTheJvmEndsTheRunAndNotTheRunner() throws Exception {
         schedule(THREE, "data");
         during.put(
