@@ -83,6 +83,9 @@ final class Retries {
                         renewCredentials.run();
                         continue;
                     }
+                    if (attempts == 1 && S3Failures.isUnsupportedWrite(operation, e)) {
+                        continue;
+                    }
                     S3Failures.Failure failure =
                             failures.classify(operation, key, e, attempt.sent(), answered);
                     if (!failure.isTransient()) {

@@ -65,6 +65,13 @@ record S3Failures(String bucket, String endpoint, String region) {
         return e instanceof S3Exception error && !code(error).isEmpty();
     }
 
+    /** Every S3 server implements writes, so this answer may come from a proxy's wrong backend. */
+    static boolean isUnsupportedWrite(S3Operation operation, RuntimeException e) {
+        return operation == S3Operation.WRITE
+                && e instanceof S3Exception error
+                && error.statusCode() == 501;
+    }
+
     static boolean isExpiredToken(RuntimeException e) {
         return e instanceof S3Exception error
                 && Set.of("ExpiredToken", "TokenRefreshRequired").contains(code(error));

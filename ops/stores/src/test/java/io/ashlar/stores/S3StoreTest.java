@@ -202,6 +202,14 @@ class S3StoreTest extends OnBucket {
     }
 
     @Test
+    void repeatsAWriteOnceThatIsAnsweredAsNotImplemented() {
+        server.next(1, error(501, "NotImplemented", ""));
+        store.write("a", new byte[1]);
+        server.next(2, error(501, "NotImplemented", ""));
+        fails(ErrorCode.UNAVAILABLE, () -> store.write("b", new byte[1]), "501");
+    }
+
+    @Test
     void onlyAReadReportsAMissingObject() {
         server.next(3, error(404, "NoSuchKey", ""));
         store.delete("a");
