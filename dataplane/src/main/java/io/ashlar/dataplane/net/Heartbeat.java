@@ -1,6 +1,5 @@
 package io.ashlar.dataplane.net;
 
-import io.ashlar.common.time.Grid;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.time.Duration;
@@ -71,7 +70,7 @@ final class Heartbeat {
     }
 
     private void schedule() {
-        long pause = pace.reprieved() ? pace.pauseNanos() : Grid.pauseNanos(pace.pauseNanos());
+        long pause = pace.pauseNanos();
         next = loop.map(on -> on.schedule(this::beat, pause, TimeUnit.NANOSECONDS));
     }
 

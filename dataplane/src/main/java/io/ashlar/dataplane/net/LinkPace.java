@@ -25,7 +25,6 @@ final class LinkPace {
     private long heardAt;
     private long beatAt;
     private long quietBeats;
-    private boolean reprieved;
 
     /**
      * Begins as if the peer had just been heard.
@@ -42,7 +41,6 @@ final class LinkPace {
     void restart(long now) {
         heardAt = now;
         beatAt = now;
-        reprieved = false;
     }
 
     void heard(long now) {
@@ -76,13 +74,7 @@ final class LinkPace {
         } else if (rested) {
             quietBeats = 0; // the question may have left late: one more beat, and a short one
         }
-        reprieved = slept || (rested && !heard);
         return !rested && !slept && now - heardAt > sufferedNanos;
-    }
-
-    /** Whether the next beat may be the peer's last: its pause must not be cut short. */
-    boolean reprieved() {
-        return reprieved;
     }
 
     /** Until the next beat. */

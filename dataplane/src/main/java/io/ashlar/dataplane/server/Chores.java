@@ -4,14 +4,11 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.time.Backoff;
 import io.ashlar.common.time.Durations;
-import io.ashlar.common.time.Grid;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -35,9 +32,6 @@ final class Chores implements AutoCloseable {
     private volatile boolean closed;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-    /** Of those that are polled: what wakes one, and when. */
-    private final Map<Runnable, BooleanSupplier> resting = new ConcurrentHashMap<>();
-
     /** What the metadata group did not answer when it was done last. */
     private final Set<String> waiting = new HashSet<>();
 
@@ -47,11 +41,7 @@ final class Chores implements AutoCloseable {
      * @return has it done again at once
      */
     Runnable every(Duration period, String name, Runnable chore) {
-        return start(
-                backoff(period),
-                _ -> Duration.ofNanos(Grid.pauseNanos(period.toNanos())),
-                name,
-                chore);
+        return start(backoff(period), _ -> period, name, chore);
     }
 
     /**
@@ -60,33 +50,6 @@ final class Chores implements AutoCloseable {
      */
     Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable chore) {
         return start(backoff(period), _ -> needed.getAsBoolean() ? period : REST, name, chore);
-    }
-
-    /**
-     * The same, but {@link #poll} finds out when it is needed again. That is asked on any thread.
-     */
-    Runnable polled(Duration period, BooleanSupplier needed, String name, Runnable chore) {
-        return start(
-                backoff(period),
-                wake -> {
-                    if (needed.getAsBoolean()) {
-                        return period;
-                    }
-                    resting.put(wake, needed);
-                    return REST;
-                },
-                name,
-                chore);
-    }
-
-    /** Wakes the chores that are {@link #polled}, rest, and are needed. */
-    void poll() {
-        resting.forEach((wake, needed) -> {
-            if (needed.getAsBoolean()) {
-                resting.remove(wake);
-                wake.run();
-            }
-        });
     }
 
     /**

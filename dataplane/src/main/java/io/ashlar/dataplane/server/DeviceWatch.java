@@ -48,10 +48,6 @@ final class DeviceWatch {
         return directory.toString();
     }
 
-    long roomBytes() {
-        return store.roomBytes();
-    }
-
     /** Called again and again, by one thread. */
     void look() {
         if (answered) {

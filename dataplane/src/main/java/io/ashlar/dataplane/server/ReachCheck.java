@@ -46,24 +46,14 @@ final class ReachCheck implements AutoCloseable {
     private final ServerId self;
     private final Dialler dialler;
     private final Map<ServerId, Neighbour> neighbours = new HashMap<>();
-    private List<ServerRow> looked = List.of();
 
     ReachCheck(ServerId self, Dialler dialler) {
         this.self = self;
         this.dialler = dialler;
     }
 
-    /** Whether {@link #look} has anything to do, or may have within a second. */
-    synchronized boolean hasWork(List<ServerRow> servers, long now) {
-        return !servers.equals(looked)
-                || neighbours.values().stream()
-                        .anyMatch(n ->
-                                n.isDue(now) || n.call.isPresent() || n.missingSince.isPresent());
-    }
-
     /** Connects to those whose turn it is, of the servers that the group calls alive. */
     synchronized void look(List<ServerRow> servers, long now) {
-        looked = servers;
         Map<ServerId, ServerRow> living = new HashMap<>();
         servers.stream()
                 .filter(row -> row.state() == ServerState.ALIVE && !row.id().equals(self))

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /**
  * Shows the volumes that this server coordinates, the servers that it needs for them, its devices
  * and its event loops. A scraper never waits for any of them: what belongs to a loop is read there
- * by a chore, as often as {@link SurveyPace} says.
+ * by a chore, once a second.
  */
 final class ServerMetrics {
 
@@ -28,15 +28,12 @@ final class ServerMetrics {
 
     private final List<Shard> shards;
     private final LoopSurvey<ShardReading> loops;
-    private final SurveyPace pace = new SurveyPace();
     private final Metrics metrics;
     private final Supplier<Map<String, ClientTotals>> clients;
     private final VolumeRates rates = new VolumeRates();
     private final List<DeviceWatch> devices = new CopyOnWriteArrayList<>();
     private final Instances<VolumeReading> volumes;
     private final Instances<PeerReading> peers;
-    private long events;
-    private volatile boolean busy = true;
 
     ServerMetrics(
             Metrics metrics, List<Shard> shards, Supplier<Map<String, ClientTotals>> clients) {
@@ -70,46 +67,21 @@ final class ServerMetrics {
         return rates.now();
     }
 
-    /** Whether clients, coordinators or mirrors had anything to do here at the last look. */
-    boolean busy() {
-        return busy;
-    }
-
     /** How full the devices are. */
     List<ServerReport.DeviceSpace> space() {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
     }
 
-    /** Reads anew what may have changed. While a loop does not answer, the server is busy. */
+    /** Polls the devices and the event loops. */
     void look() {
-        SurveyPace.Signs signs = signs();
-        if (pace.asks(signs, busy)) {
-            devices.forEach(DeviceWatch::look);
-            loops.read()
-                    .ifPresentOrElse(readings -> show(readings, signs.events()), () -> busy = true);
-        } else {
-            rates.rested(System.nanoTime());
-        }
+        devices.forEach(DeviceWatch::look);
+        loops.read().ifPresent(this::show);
     }
 
-    private SurveyPace.Signs signs() {
-        long happened = 0;
-        for (Shard shard : shards) {
-            happened += shard.events();
-        }
-        long room = 0;
-        for (DeviceWatch device : devices) {
-            room += device.roomBytes();
-        }
-        return new SurveyPace.Signs(happened, room, clients.get());
-    }
-
-    private void show(List<ShardReading> readings, long eventsNow) {
+    private void show(List<ShardReading> readings) {
         Map<String, VolumeReading> coordinated = new HashMap<>();
         Map<String, PeerReading> needed = new HashMap<>();
-        boolean loopsWork = false;
         for (ShardReading now : readings) {
-            loopsWork |= now.busy();
             coordinated.putAll(now.volumes());
             now.peers()
                     .forEach((peer, state) -> needed.merge(peer.name(), state, PeerReading::and));
@@ -119,7 +91,5 @@ final class ServerMetrics {
         coordinated.forEach((volume, reading) -> left.put(volume, reading.resyncLeftBytes()));
         rates.look(clients.get(), left, System.nanoTime());
         peers.update(needed);
-        busy = loopsWork || eventsNow != events || !rates.now().isEmpty();
-        events = eventsNow;
     }
 }

@@ -51,7 +51,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +61,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorageServer implements AutoCloseable {
 
+    private static final Duration HEARTBEAT = Duration.ofMillis(400);
     private static final Duration READ_ADDRESSES = Duration.ofSeconds(1);
     private static final Duration CHECK_REACH = Duration.ofSeconds(1);
     private static final Duration CARE = Duration.ofSeconds(1);
@@ -189,10 +189,9 @@ public final class StorageServer implements AutoCloseable {
         ReachCheck reach = closing(new ReachCheck(config.server(), dial::apply));
         ServerMetrics shown = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
-        parts.push(client::endRest);
+
         Chores chores = closing(new Chores());
-        BooleanSupplier busy = () -> notices.work() || shown.busy();
-        Runnable followPlans = chores.polled(CARE, busy, "plans", upkeep::followPlans);
+        Runnable followPlans = chores.every(CARE, "plans", upkeep::followPlans);
         notices.onChange(Notice::work, followPlans);
         notices.onChange(
                 Notice::work,
@@ -214,16 +213,15 @@ public final class StorageServer implements AutoCloseable {
                                 shown.use(),
                                 ServerReport.ABILITIES,
                                 config.security().keys().ids());
-        HeartbeatPace pace = new HeartbeatPace(report, busy, wake -> client.rest(self, wake));
         chores.paced(
-                HeartbeatPace.AWAKE,
-                pace::pause,
+                HEARTBEAT,
+                _ -> HEARTBEAT,
                 "heartbeat",
                 () ->
                         stopIfReplaced(() ->
                                 notices.heard(
                                         registration.heartbeat(
-                                                pace.begin(),
+                                                report.get(),
                                                 handover -> handOver(placements, handover),
                                                 reconnections::heard,
                                                 followPlans))));
@@ -241,26 +239,10 @@ public final class StorageServer implements AutoCloseable {
                         "rollbacks",
                         rollbackCheck::run);
         notices.onChange(Notice::servers, checkRollbacks);
-        chores.polled(
-                CHECK_REACH,
-                () -> reach.hasWork(addresses.known(), System.nanoTime()),
-                "reach",
-                () -> reach.look(addresses.known(), System.nanoTime()));
-
+        chores.every(CHECK_REACH, "reach", () -> reach.look(addresses.known(), System.nanoTime()));
         chores.every(DROP_UNPLACED, "drop", upkeep::dropUnplaced);
-        chores.polled(
-                REPORT_DEVICES, upkeep::hasFailedDevice, "devices", upkeep::reportFailedDevices);
-        chores.every(
-                READ_METRICS,
-                "metrics",
-                () -> {
-                    try {
-                        shown.look();
-                    } finally {
-                        chores.poll();
-                        pace.look();
-                    }
-                });
+        chores.every(REPORT_DEVICES, "devices", upkeep::reportFailedDevices);
+        chores.every(READ_METRICS, "metrics", shown::look);
         ScrubReports reports = new ScrubReports(client, placements);
         LateDevices late =
                 admission.admitOthers(

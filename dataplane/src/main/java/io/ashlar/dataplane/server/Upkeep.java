@@ -83,11 +83,6 @@ final class Upkeep {
         }
     }
 
-    /** Whether {@link #reportFailedDevices} has anything to say. */
-    boolean hasFailedDevice() {
-        return devices.stream().anyMatch(store -> store.failure().isPresent());
-    }
-
     /** Learns where the other servers are. */
     void readAddresses() {
         servers.ifChanged(this::listServers);

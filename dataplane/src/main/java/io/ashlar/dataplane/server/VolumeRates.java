@@ -34,11 +34,6 @@ final class VolumeRates {
         return now;
     }
 
-    /** Nothing has happened since the last look: the next rates are of the time from now on. */
-    void rested(long nanos) {
-        lookedAt = nanos;
-    }
-
     /**
      * Looks again.
      *

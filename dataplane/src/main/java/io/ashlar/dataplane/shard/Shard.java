@@ -115,7 +115,12 @@ public final class Shard implements AutoCloseable {
         events.setOpaque(events.getPlain() + 1);
     }
 
-    /** Counts what happens here and does not on an idle shard; from any thread. */
+    /**
+     * Returns a counter that advances only while the shard has work. Thread-safe.
+     *
+     * @deprecated the server polls its shards every second, and no longer uses this
+     */
+    @Deprecated
     public long events() {
         return events.getOpaque();
     }

@@ -1,7 +1,6 @@
 package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.metrics.Latency;
-import io.ashlar.common.time.Grid;
 import io.ashlar.dataplane.coordinator.Liveness;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
@@ -70,7 +69,7 @@ final class Ticker {
             idle = !work.getAsBoolean();
         } finally {
             busyTicks = idle ? 0 : busyTicks + 1;
-            after(idle ? Grid.pauseNanos(IDLE_NANOS) : BUSY_NANOS);
+            after(idle ? IDLE_NANOS : BUSY_NANOS);
         }
     }
 

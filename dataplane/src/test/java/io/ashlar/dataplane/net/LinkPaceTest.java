@@ -77,17 +77,16 @@ final class LinkPaceTest {
         answeredBeats(beats);
         now += 5 * SUFFERED;
         assertFalse(pace.tooLong(now));
-        assertTrue(pace.reprieved());
         assertEquals(pace.pauseNanos(), patience());
     }
 
     @Test
     void anAnswerFromBeforeTheSleepShortensNoReprieve() {
         answeredBeats(1);
-        assertFalse(pace.reprieved());
+
         pace.heard(now + 1);
 
         assertFalse(pace.tooLong(now + 5 * SUFFERED));
-        assertTrue(pace.reprieved());
+        assertEquals(BEAT, pace.pauseNanos());
     }
 }

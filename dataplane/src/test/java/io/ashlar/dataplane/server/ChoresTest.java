@@ -83,30 +83,6 @@ final class ChoresTest {
         }
     }
 
-    @Test
-    void aPolledChoreIsDoneWhenAPollFindsItNeeded() throws InterruptedException {
-        Semaphore done = new Semaphore(0);
-        AtomicBoolean needed = new AtomicBoolean();
-        CountDownLatch polls = new CountDownLatch(100);
-        try (Chores chores = new Chores()) {
-            Duration period = Duration.ofMillis(1);
-            chores.polled(period, needed::get, "resting", done::release);
-            assertTrue(done.tryAcquire(20, TimeUnit.SECONDS));
-            chores.every(
-                    period,
-                    "polling",
-                    () -> {
-                        chores.poll();
-                        polls.countDown();
-                    });
-            assertTrue(polls.await(20, TimeUnit.SECONDS));
-            assertEquals(0, done.availablePermits());
-
-            needed.set(true);
-            assertTrue(done.tryAcquire(10, 20, TimeUnit.SECONDS));
-        }
-    }
-
     /** Each chore meets the silence again and again; an operator reads of it once. */
     @Test
     void aSilentGroupIsOneLineAndItsReturnAnother() throws InterruptedException {

@@ -1,8 +1,6 @@
 package io.ashlar.dataplane.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
@@ -61,21 +59,6 @@ class ReachCheckTest {
 
     private LinkHandler<ToPeer, FromPeer> call() {
         return calls.values().iterator().next();
-    }
-
-    @Test
-    void hasWorkWhenTheServersHaveChangedAndUntilEachHasLetItIn() {
-        assertTrue(check.hasWork(living(1), 0));
-        check.look(living(1), 0);
-        assertTrue(check.hasWork(living(1), 0), "the call is under way");
-        call().failed("Connection refused");
-        assertTrue(check.hasWork(living(1), 0), "it is to be tried again");
-        check.look(living(1), SECOND);
-        call().up(new NoLink());
-
-        assertFalse(check.hasWork(living(1), 11 * SECOND - 1));
-        assertTrue(check.hasWork(living(2), 11 * SECOND - 1));
-        assertTrue(check.hasWork(living(1), 11 * SECOND));
     }
 
     @Test

@@ -29,14 +29,6 @@ class VolumeRatesTest {
     }
 
     @Test
-    void aRestDoesNotThinThemOut() {
-        rates.look(Map.of(), Map.of(), SECOND);
-        rates.rested(4 * SECOND);
-        rates.look(Map.of("db", new ClientTotals(100, 0, 0, 0, 0, 0)), Map.of(), 5 * SECOND);
-        assertEquals(100, rates.now().getFirst().reads());
-    }
-
-    @Test
     void anIdleVolumeIsLeftOutAndOneThatIsCopiedIsNot() {
         ClientTotals idle = new ClientTotals(5, 5, 5, 5, 5, 5);
         for (int i = 1; i < 40; i++) {
