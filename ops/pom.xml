@@ -78,12 +78,6 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>paths</id>
-            <goals>
-              <goal>properties</goal>
-            </goals>
-          </execution>
-          <execution>
             <!-- Else each metadata peer unpacks it when it starts. -->
             <id>native</id>
             <phase>package</phase>
@@ -106,37 +100,9 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- It is in our own jar. -->
-              <excludeArtifactIds>picocli</excludeArtifactIds>
               <outputFile>${project.build.directory}/class-path</outputFile>
               <!-- Always: its time says to ops/bin/ashlar how old the jars are. -->
               <regenerateFile>true</regenerateFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- As released, picocli's classes are too old for the JVM's start-up cache. Copies that it
-             takes save a sixth of a short command's time. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <executions>
-          <execution>
-            <id>picocli</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <!-- That of the toolchain. -->
-              <executable>java</executable>
-              <arguments>
-                <argument>${project.basedir}/src/build/java/RaiseClassVersion.java</argument>
-                <argument>${info.picocli:picocli:jar}</argument>
-                <argument>picocli</argument>
-                <argument>${project.build.outputDirectory}</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>
