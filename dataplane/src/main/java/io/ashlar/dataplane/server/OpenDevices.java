@@ -64,20 +64,20 @@ final class OpenDevices implements AutoCloseable {
     OpenDevices(
             List<ServerConfig.OneDevice> devices,
             ClusterId cluster,
-            long mapBytes,
+            LogOptions options,
             KnownDevices known) {
-        this(devices, cluster, mapBytes, known, OPENING);
+        this(devices, cluster, options, known, OPENING);
     }
 
     /** The same with another time after which a device that does not open is late. */
     OpenDevices(
             List<ServerConfig.OneDevice> devices,
             ClusterId cluster,
-            long mapBytes,
+            LogOptions options,
             KnownDevices known,
             Duration patience) {
         this.cluster = cluster;
-        this.options = LogOptions.DEFAULT.withMapBytes(mapBytes);
+        this.options = options;
         this.known = known;
         List<Opening> openings = new ArrayList<>();
         try {

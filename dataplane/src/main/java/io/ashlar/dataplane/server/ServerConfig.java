@@ -4,6 +4,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.store.log.LogOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.function.Supplier;
  * @param security who may talk to it
  * @param mapBytes memory outside the heap for the maps of each device, at least 1 MiB
  * @param advertised what others are told instead of where it listens
+ * @param directWrites whether devices may write large batches with direct I/O
  */
 public record ServerConfig(
         ServerId server,
@@ -46,7 +48,8 @@ public record ServerConfig(
         Scrub scrub,
         Security security,
         long mapBytes,
-        Advertised advertised) {
+        Advertised advertised,
+        boolean directWrites) {
 
     /** 512 MiB/s. */
     public static final long DEFAULT_RESYNC = 512L << 20;
@@ -55,6 +58,44 @@ public record ServerConfig(
      * 1 GiB, taken as blocks are written: the maps of 256 GiB in memory, of the rest on the device.
      */
     public static final long DEFAULT_MAP = 1L << 30;
+
+    /** Creates a configuration with direct writes enabled. */
+    public ServerConfig(
+            ServerId server,
+            String zone,
+            Path directory,
+            List<OneDevice> devices,
+            String metadata,
+            HostPort peer,
+            HostPort nbd,
+            List<HostPort> nbdAlso,
+            Optional<Path> nbdSocket,
+            int shards,
+            Timing timing,
+            long resyncBytesPerSecond,
+            Scrub scrub,
+            Security security,
+            long mapBytes,
+            Advertised advertised) {
+        this(
+                server,
+                zone,
+                directory,
+                devices,
+                metadata,
+                peer,
+                nbd,
+                nbdAlso,
+                nbdSocket,
+                shards,
+                timing,
+                resyncBytesPerSecond,
+                scrub,
+                security,
+                mapBytes,
+                advertised,
+                true);
+    }
 
     /** A server that is reached where it listens. */
     public ServerConfig(
@@ -103,6 +144,11 @@ public record ServerConfig(
 
         /** Others connect where the server listens. */
         public static final Advertised NOTHING = new Advertised(Optional.empty(), Optional.empty());
+    }
+
+    /** Returns the options with which the server opens its devices. */
+    LogOptions logOptions() {
+        return LogOptions.DEFAULT.withMapBytes(mapBytes).withDirectWrites(directWrites);
     }
 
     /** Where other servers connect; it listens on this port. */

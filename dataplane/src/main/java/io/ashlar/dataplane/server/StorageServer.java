@@ -102,7 +102,7 @@ public final class StorageServer implements AutoCloseable {
                         new OpenDevices(
                                 config.devices(),
                                 cluster,
-                                config.mapBytes(),
+                                config.logOptions(),
                                 new KnownDevices(config.directory())));
         Endpoint endpoint =
                 new Endpoint(

@@ -14,6 +14,7 @@ import io.ashlar.common.file.FileTree;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.dataplane.store.log.DeviceFormat;
+import io.ashlar.dataplane.store.log.LogOptions;
 import io.ashlar.dataplane.store.log.LogStore;
 import java.io.IOException;
 import java.io.StringReader;
@@ -59,7 +60,7 @@ class MissingDeviceTest {
         return new OpenDevices(
                 List.of(new ServerConfig.OneDevice(device, () -> free)),
                 CLUSTER,
-                1 << 20,
+                LogOptions.DEFAULT.withMapBytes(1 << 20),
                 new KnownDevices(directory));
     }
 
@@ -183,7 +184,12 @@ class MissingDeviceTest {
                         new ServerConfig.OneDevice(good, () -> free));
         KnownDevices known = new KnownDevices(directory);
         try (OpenDevices opened =
-                new OpenDevices(both, CLUSTER, 1 << 20, known, Duration.ofSeconds(1))) {
+                new OpenDevices(
+                        both,
+                        CLUSTER,
+                        LogOptions.DEFAULT.withMapBytes(1 << 20),
+                        known,
+                        Duration.ofSeconds(1))) {
             assertEquals(1, opened.offered().size());
             assertEquals(good.toString(), opened.offered().getFirst().path());
         } finally {

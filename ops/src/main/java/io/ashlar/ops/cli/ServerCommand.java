@@ -161,6 +161,12 @@ final class ServerCommand implements Runnable {
     private ByteSize mapMemory = new ByteSize(ServerConfig.DEFAULT_MAP);
 
     @Option(
+            names = "--direct-writes",
+            paramLabel = "on|off",
+            description = "Writes large batches with direct I/O, bypassing the page cache (on).")
+    private OnOff directWrites = OnOff.ON;
+
+    @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
             description = "Where Prometheus may read the metrics (nowhere).")
@@ -217,7 +223,8 @@ final class ServerCommand implements Runnable {
                     new ServerConfig.Scrub(scrubRate.bytes(), ServerConfig.Scrub.DEFAULT.pause()),
                     security(),
                     mapMemory.bytes(),
-                    new ServerConfig.Advertised(advertisePeer, advertiseNbd));
+                    new ServerConfig.Advertised(advertisePeer, advertiseNbd),
+                    directWrites == OnOff.ON);
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

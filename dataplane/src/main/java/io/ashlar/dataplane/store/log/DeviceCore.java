@@ -74,6 +74,7 @@ final class DeviceCore {
                         surroundings.salts(),
                         options.batchBytes(),
                         options.aheadBytes(),
+                        options.directWrites(),
                         opened.end());
         if (opened.goesOnAt() != 0) {
             tail.goOn(opened.goesOnAt());

@@ -14,6 +14,7 @@ import io.ashlar.common.block.Blocks;
  * @param mapPages pages of maps kept in memory outside the heap, 4 KiB each for 1 MiB of blocks; a
  *     change of a page more waits until others are stored
  * @param readThreads threads that read for requests that need not wait for one another
+ * @param directWrites whether large batches may bypass the page cache with direct I/O
  */
 public record LogOptions(
         int batchBytes,
@@ -21,17 +22,47 @@ public record LogOptions(
         long checkpointBytes,
         int aheadBytes,
         int mapPages,
-        int readThreads) {
+        int readThreads,
+        boolean directWrites) {
 
     /** For a server. */
     public static final LogOptions DEFAULT =
             new LogOptions(4 << 20, 32L << 20, 512L << 20, 1 << 20, 1 << 14, 16);
 
+    /** Creates options with direct writes enabled. */
+    public LogOptions(
+            int batchBytes,
+            long dirtyBytes,
+            long checkpointBytes,
+            int aheadBytes,
+            int mapPages,
+            int readThreads) {
+        this(batchBytes, dirtyBytes, checkpointBytes, aheadBytes, mapPages, readThreads, true);
+    }
+
+    /** Returns a copy with direct writes enabled or disabled. */
+    public LogOptions withDirectWrites(boolean enabled) {
+        return new LogOptions(
+                batchBytes,
+                dirtyBytes,
+                checkpointBytes,
+                aheadBytes,
+                mapPages,
+                readThreads,
+                enabled);
+    }
+
     /** The same with so much memory for maps, 1 MiB at least. */
     public LogOptions withMapBytes(long bytes) {
         int pages = Math.clamp(bytes >>> Blocks.SHIFT, 256, Integer.MAX_VALUE);
         return new LogOptions(
-                batchBytes, dirtyBytes, checkpointBytes, aheadBytes, pages, readThreads);
+                batchBytes,
+                dirtyBytes,
+                checkpointBytes,
+                aheadBytes,
+                pages,
+                readThreads,
+                directWrites);
     }
 
     /** Checks the bounds. */

@@ -61,11 +61,17 @@ final class LogTail {
     private record Staged(LogRecord record, int payloadBytes, int start, int bytes, long number) {}
 
     /** Goes on after the record {@code number - 1} of the segment with generation previous. */
-    LogTail(Device device, LongSupplier salts, int batchBytes, int aheadBytes, LogPosition from) {
+    LogTail(
+            Device device,
+            LongSupplier salts,
+            int batchBytes,
+            int aheadBytes,
+            boolean directWrites,
+            LogPosition from) {
         this.superblock = device.superblock;
         this.log = device.log;
         this.mark = device.mark;
-        this.uncached = log.uncached();
+        this.uncached = directWrites ? log.uncached() : WriteBehind.through(log);
         this.segments = device.segments;
         this.salts = salts;
         this.aheadBytes = aheadBytes;

@@ -30,6 +30,7 @@ final class GoldenParts implements Errands {
                         () -> 0x5a17 + device.segments.nextGeneration(),
                         BUFFER,
                         0,
+                        true,
                         opened.end());
         durability = new Durability(device, tail, this, Long.MAX_VALUE);
         checkpoint = new Checkpoint(device, tail, durability);

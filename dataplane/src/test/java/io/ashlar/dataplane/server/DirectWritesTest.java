@@ -1,0 +1,89 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.dataplane.Await;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.Set;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks through the metrics of a mirror's server that the direct write switch takes effect. */
+final class DirectWritesTest {
+    private static final int MIB = 1 << 20;
+    private static final int SIZE = 8 * MIB;
+
+    @TempDir private Path directory;
+
+    @Test
+    void largeWritesUseDirectIoWhenEnabled() throws Exception {
+        String type = Files.getFileStore(directory).type();
+        assumeTrue(Set.of("ext4", "xfs", "btrfs").contains(type), "no direct writes on " + type);
+
+        assertTrue(directBytesOfLargeWrites(true) > 0);
+    }
+
+    @Test
+    void noWriteUsesDirectIoWhenDisabled() throws Exception {
+        assertEquals(0, directBytesOfLargeWrites(false));
+    }
+
+    private long directBytesOfLargeWrites(boolean enabled) throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, usual -> with(usual, enabled));
+                Metrics metrics = cluster.metrics("server-3")) {
+            metrics.export();
+            cluster.createVolume("db", SIZE);
+            byte[] data = new byte[MIB];
+            new Random(1).nextBytes(data);
+            try (NbdClient client = cluster.connect("server-1", "db")) {
+                for (int at = 0; at < SIZE; at += MIB) {
+                    client.write(at, data);
+                }
+                Await.until("the mirror has the data", 120, () -> device("liveBytes") == SIZE);
+            }
+            return device("logDirectBytes");
+        }
+    }
+
+    private static long device(String attribute) {
+        try {
+            MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+            Set<ObjectName> names = beans.queryNames(new ObjectName("ashlar:type=device,*"), null);
+            return names.isEmpty()
+                    ? -1
+                    : (Long) beans.getAttribute(names.iterator().next(), attribute);
+        } catch (JMException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static ServerConfig with(ServerConfig usual, boolean directWrites) {
+        return new ServerConfig(
+                usual.server(),
+                usual.zone(),
+                usual.directory(),
+                usual.devices(),
+                usual.metadata(),
+                usual.peer(),
+                usual.nbd(),
+                usual.nbdAlso(),
+                usual.nbdSocket(),
+                usual.shards(),
+                usual.timing(),
+                usual.resyncBytesPerSecond(),
+                usual.scrub(),
+                usual.security(),
+                usual.mapBytes(),
+                usual.advertised(),
+                directWrites);
+    }
+}
