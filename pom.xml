@@ -52,6 +52,7 @@
     <jackson.version>2.22.4</jackson.version>
     <junit.version>5.14.4</junit.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
