@@ -42,12 +42,12 @@ public final class ByteAccess {
         long end = Blocks.covering(offset + length);
         int from = (int) (offset - (first << Blocks.SHIFT));
         Reply<Payload> blocks =
-                Reply.then(kept -> reply.done(cut(cipher.open(first, kept), from, length)), reply);
+                Reply.then(kept -> reply.done(slice(cipher.open(first, kept), from, length)), reply);
         locks.read(first, end, () -> volume.read(first, (int) (end - first), blocks));
     }
 
     /** Takes {@code length} bytes from {@code from} on of what is read. */
-    static byte[] cut(byte[] read, int from, int length) {
+    static byte[] slice(byte[] read, int from, int length) {
         boolean whole = from == 0 && length == read.length;
         return whole ? read : Arrays.copyOfRange(read, from, from + length);
     }
@@ -60,8 +60,8 @@ public final class ByteAccess {
         if ((offset & (Blocks.SIZE - 1)) != 0) {
             partial.add(first);
         }
-        boolean ragged = ((offset + data.length) & (Blocks.SIZE - 1)) != 0;
-        if (ragged && !partial.contains(end - 1)) {
+        boolean unaligned = ((offset + data.length) & (Blocks.SIZE - 1)) != 0;
+        if (unaligned && !partial.contains(end - 1)) {
             partial.add(end - 1);
         }
         if (partial.isEmpty()) {
@@ -142,8 +142,8 @@ public final class ByteAccess {
     }
 
     /** Which blocks hold data of the origin, counted from {@code first}. */
-    void surveyInherited(long first, int count, Reply<BitSet> reply) {
-        locks.read(first, first + count, () -> volume.surveyInherited(first, count, reply));
+    void findInherited(long first, int count, Reply<BitSet> reply) {
+        locks.read(first, first + count, () -> volume.findInherited(first, count, reply));
     }
 
     /**
@@ -180,8 +180,8 @@ public final class ByteAccess {
     }
 
     /** What every device that has a part of the volume has room for. */
-    long roomBytes() {
-        return volume.roomBytes();
+    long freeBytes() {
+        return volume.freeBytes();
     }
 
     private void write(long first, BitSet which, Payload blocks, Reply<Done> reply) {
@@ -228,7 +228,7 @@ public final class ByteAccess {
         if (locks.idle() && volume.blank(first, end - first)) {
             volume.confirm(() -> reply.done(List.of(new Allocation(length, Allocation.Kind.HOLE))));
         } else {
-            AllocationSurvey.begin(this::survey, offset, length, reply);
+            BlockStatusScan.begin(this::survey, offset, length, reply);
         }
     }
 

@@ -14,7 +14,7 @@ public final class CopyBudget {
     private static final double NANOS = 1e9;
 
     /** So many blocks may be under way for all resyncs of a server together: 16 MiB. */
-    private static final int MOST_BLOCKS = 4096;
+    private static final int MAX_BLOCKS = 4096;
 
     private long bytesPerSecond;
     private int resyncs;
@@ -87,11 +87,11 @@ public final class CopyBudget {
 
     /** How many blocks one copy may have. */
     public int blocks() {
-        return Math.max(1, MOST_BLOCKS / Math.max(1, resyncs + others));
+        return Math.max(1, MAX_BLOCKS / Math.max(1, resyncs + others));
     }
 
     /** Whether a resync may begin a copy of a page beside those that it has under way. */
-    public boolean mayBegin(int underWay) {
-        return underWay == 0 || (underWay + 1) * Blocks.PER_PAGE <= blocks();
+    public boolean mayBegin(int inFlight) {
+        return inFlight == 0 || (inFlight + 1) * Blocks.PER_PAGE <= blocks();
     }
 }

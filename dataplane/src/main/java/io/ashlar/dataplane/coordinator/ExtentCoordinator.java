@@ -51,11 +51,11 @@ final class ExtentCoordinator implements Writes.Listener {
     private final Consumer<String> resign;
     private final Flushes flushes;
     private final Membership membership;
-    private final Renewals renewals;
+    private final ReadLeaseRenewal renewals;
     private final SnapshotCosts snapshotCosts;
     private final CopyBudget budget;
     private final ResyncThrottle throttle = new ResyncThrottle();
-    private final Map<Peer, Resync> resyncs = new LinkedHashMap<>();
+    private final Map<MirrorSession, Resync> resyncs = new LinkedHashMap<>();
     private final List<Runnable> untilActive = new ArrayList<>();
     private Phase phase = Phase.TAKING_OVER;
 
@@ -83,9 +83,9 @@ final class ExtentCoordinator implements Writes.Listener {
         this.inheritance = origin.map(from -> new Inheritance(state, from, firstBlock));
         state.inherits(origin.isPresent());
         this.reads = new Reads(state, writes, inheritance);
-        this.flushes = new Flushes(state, writes, reads::promisesHold);
+        this.flushes = new Flushes(state, writes, reads::readLeasesValid);
         this.membership = new Membership(state, writes, flushes);
-        this.renewals = new Renewals(state, writes);
+        this.renewals = new ReadLeaseRenewal(state, writes);
         this.snapshotCosts = new SnapshotCosts(state);
     }
 
@@ -113,14 +113,14 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /** Whether it serves, and every required mirror keeps its promise now. */
-    boolean promised() {
-        return active() && reads.promisesHold();
+    boolean hasReadLeases() {
+        return active() && reads.readLeasesValid();
     }
 
     /** Whether there is something to do that nobody has to ask for. */
     boolean resyncing() {
         return !resyncs.isEmpty()
-                || (state.enoughStay() && state.row().inSync().size() > state.row().staying());
+                || (state.enoughNonRetiring() && state.row().inSync().size() > state.row().staying());
     }
 
     boolean cutOff() {
@@ -128,7 +128,7 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     boolean knows(MirrorId mirror) {
-        return state.peer(mirror) != null;
+        return state.session(mirror) != null;
     }
 
     /**
@@ -137,7 +137,7 @@ final class ExtentCoordinator implements Writes.Listener {
      */
     boolean unsettled() {
         return phase == Phase.TAKING_OVER
-                || !state.required().stream().allMatch(Peer::ready)
+                || !state.required().stream().allMatch(MirrorSession::ready)
                 || !state.row().retiring().isEmpty()
                 || state.row().mirrors().size() != state.policy.mirrors();
     }
@@ -148,7 +148,7 @@ final class ExtentCoordinator implements Writes.Listener {
      *
      * @param found mirrors that are not known here yet
      */
-    void replanned(ExtentRow read, List<Peer> found) {
+    void replanned(ExtentRow read, List<MirrorSession> found) {
         stepDownIfRolledBack(read.flushed().seq());
         if (phase == Phase.DOWN || read.planVersion() < state.row().planVersion()) {
             return;
@@ -165,11 +165,11 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** Lets go of mirrors that the extent no longer has. */
     private void forgetDropped() {
-        for (Peer peer : List.copyOf(state.peers())) {
-            if (!state.has(peer)) {
-                peer.reset(state.now());
-                sessionOver(peer);
-                state.forget(peer);
+        for (MirrorSession session : List.copyOf(state.sessions())) {
+            if (!state.has(session)) {
+                session.reset(state.now());
+                sessionEnded(session);
+                state.forget(session);
             }
         }
     }
@@ -178,8 +178,8 @@ final class ExtentCoordinator implements Writes.Listener {
         return new VolumeCoordinator.ExtentStatus(
                 state.row(),
                 active(),
-                state.required().stream().map(Peer::mirror).toList(),
-                reads.promisesHold(),
+                state.required().stream().map(MirrorSession::mirror).toList(),
+                reads.readLeasesValid(),
                 writes.committed());
     }
 
@@ -198,8 +198,8 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** Tells of each mirror that is written to how long the oldest change has waited for it. */
     void lags(BiConsumer<ServerId, Long> lag) {
-        for (Peer peer : state.required()) {
-            lag.accept(peer.server(), state.now() - writes.lacksSince(peer));
+        for (MirrorSession session : state.required()) {
+            lag.accept(session.server(), state.now() - writes.lacksSince(session));
         }
     }
 
@@ -247,7 +247,7 @@ final class ExtentCoordinator implements Writes.Listener {
     boolean blank() {
         return active()
                 && writes.lastSeq() == 0
-                && !writes.underWay()
+                && !writes.inFlight()
                 && !state.inherits()
                 && state.row().lossyActivations() == 0;
     }
@@ -256,7 +256,7 @@ final class ExtentCoordinator implements Writes.Listener {
     BitSet inherited(BlockRange range) {
         return inheritance
                 .flatMap(own -> own.of(range))
-                .map(Bequest::blocks)
+                .map(InheritedRead::blocks)
                 .orElseGet(BitSet::new);
     }
 
@@ -266,9 +266,9 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /** What the device of every member has room for. */
-    long roomBytes() {
+    long freeBytes() {
         use();
-        return state.required().stream().mapToLong(Peer::roomBytes).min().orElse(0);
+        return state.required().stream().mapToLong(MirrorSession::freeBytes).min().orElse(0);
     }
 
     void standsAlone() {
@@ -279,7 +279,7 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /** Whether it may have changes that are not durable. */
     boolean needsFlush() {
-        return !flushes.unconcerned();
+        return !flushes.canBeSkipped();
     }
 
     void flush(Reply<Done> reply) {
@@ -303,57 +303,57 @@ final class ExtentCoordinator implements Writes.Listener {
         if (phase == Phase.DOWN) {
             return;
         }
-        for (Peer peer : state.peers()) {
-            if (peer.server().equals(server)) {
-                peer.link(up, state.now());
-                sessionOver(peer);
+        for (MirrorSession session : state.sessions()) {
+            if (session.server().equals(server)) {
+                session.link(up, state.now());
+                sessionEnded(session);
             }
         }
         tick();
     }
 
     void received(FromMirror message) {
-        Peer peer = state.peer(message.mirror());
-        if (phase == Phase.DOWN || peer == null || message.epoch() != state.epoch) {
+        MirrorSession session = state.session(message.mirror());
+        if (phase == Phase.DOWN || session == null || message.epoch() != state.epoch) {
             return;
         }
         if (message.reply() instanceof MirrorReply.Refused refused) {
             long accepted = refused.accepted();
-            stepDown("mirror " + peer.mirror() + " is under another lease, epoch " + accepted);
-        } else if (message.conn() == peer.conn()) {
+            stepDown("mirror " + session.mirror() + " is under another lease, epoch " + accepted);
+        } else if (message.conn() == session.conn()) {
             quiescent = false;
-            received(peer, message.reply());
+            received(session, message.reply());
             settle();
         }
     }
 
-    private void received(Peer peer, MirrorReply reply) {
+    private void received(MirrorSession session, MirrorReply reply) {
         if (phase == Phase.TAKING_OVER) {
             takeover.received(reply);
         }
         switch (reply) {
             case MirrorReply.Refused _ -> throw new IllegalStateException("handled before");
-            case MirrorReply.Fenced fenced -> fenced(peer, fenced);
+            case MirrorReply.Fenced fenced -> fenced(session, fenced);
             case MirrorReply.Promised promised -> {
-                peer.promised(promised, state.timing);
+                session.readLeaseGranted(promised, state.timing);
                 if (phase == Phase.TAKING_OVER) {
-                    takeover.heard();
+                    takeover.readLeaseRenewed();
                 } else {
-                    membership.heard();
+                    membership.readLeaseRenewed();
                 }
-                writes.count(peer);
+                writes.count(session);
             }
-            case MirrorReply.Written written -> written(peer, written);
+            case MirrorReply.Written written -> written(session, written);
             case MirrorReply.Flushed flushed -> {
-                flushes.received(peer, flushed);
+                flushes.received(session, flushed);
                 eachResync(resync -> resync.received(flushed));
             }
-            case MirrorReply.Blocks blocks -> reads.received(peer, blocks);
-            case MirrorReply.Kinds kinds -> reads.received(peer, kinds);
-            case MirrorReply.Corrupt corrupt -> corrupt(peer, corrupt);
-            case MirrorReply.Changed changed -> changed(peer, changed);
+            case MirrorReply.Blocks blocks -> reads.received(session, blocks);
+            case MirrorReply.Kinds kinds -> reads.received(session, kinds);
+            case MirrorReply.Corrupt corrupt -> corrupt(session, corrupt);
+            case MirrorReply.Changed changed -> changed(session, changed);
             case MirrorReply.Cuts cuts -> {
-                snapshotCosts.received(peer, cuts);
+                snapshotCosts.received(session, cuts);
                 eachResync(resync -> resync.received(cuts));
             }
             case MirrorReply.Absent _ -> {} // to a reader of snapshots
@@ -361,25 +361,25 @@ final class ExtentCoordinator implements Writes.Listener {
             case MirrorReply.Image image -> eachResync(resync -> resync.received(image));
             case MirrorReply.Copied copied -> eachResync(resync -> resync.received(copied));
             case MirrorReply.Ready ready -> eachResync(resync -> resync.received(ready));
-            case MirrorReply.Failed failed -> failed(peer, failed);
+            case MirrorReply.Failed failed -> failed(session, failed);
         }
     }
 
-    private void changed(Peer peer, MirrorReply.Changed changed) {
-        if (inheritance.filter(own -> own.received(peer, changed, writes.lastSeq())).isEmpty()) {
+    private void changed(MirrorSession session, MirrorReply.Changed changed) {
+        if (inheritance.filter(own -> own.received(session, changed, writes.lastSeq())).isEmpty()) {
             eachResync(resync -> resync.received(changed));
         }
     }
 
-    private void corrupt(Peer peer, MirrorReply.Corrupt corrupt) {
+    private void corrupt(MirrorSession session, MirrorReply.Corrupt corrupt) {
         if (corrupt.id() == MirrorReply.Corrupt.UNASKED) {
-            if (phase == Phase.ACTIVE && state.member(peer)) {
-                reads.mend(peer, corrupt);
+            if (phase == Phase.ACTIVE && state.member(session)) {
+                reads.repairBlocks(session, corrupt);
             }
-        } else if (!reads.received(peer, corrupt)) {
+        } else if (!reads.received(session, corrupt)) {
             eachResync(resync -> {
                 if (resync.received(corrupt)) {
-                    reads.mend(peer, corrupt); // with a copy of another member, if there is one
+                    reads.repairBlocks(session, corrupt); // with a copy of another member, if there is one
                 }
             });
         }
@@ -389,9 +389,9 @@ final class ExtentCoordinator implements Writes.Listener {
         List.copyOf(resyncs.values()).forEach(action);
     }
 
-    private void written(Peer peer, MirrorReply.Written written) {
-        peer.written(written.through(), written.roomBytes());
-        writes.count(peer);
+    private void written(MirrorSession session, MirrorReply.Written written) {
+        session.written(written.through(), written.roomBytes());
+        writes.count(session);
         if (phase == Phase.TAKING_OVER) {
             takeover.written();
         }
@@ -428,25 +428,25 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    private void fenced(Peer peer, MirrorReply.Fenced answer) {
-        if (peer.state() != Peer.State.FENCING) {
+    private void fenced(MirrorSession session, MirrorReply.Fenced answer) {
+        if (session.state() != MirrorSession.State.FENCING) {
             return;
         }
         if (answer.last().epoch() == state.epoch && stepDownIfRolledBack(answer.last().seq())) {
             return;
         }
-        peer.fenced(answer, state.now());
-        writes.count(peer);
+        session.fenced(answer, state.now());
+        writes.count(session);
         if (phase == Phase.TAKING_OVER) {
             takeover.advance();
-        } else if (state.required(peer)) {
-            memberIsBack(peer);
-        } else if (state.wanted(peer)) {
-            resyncLater(peer);
+        } else if (state.required(session)) {
+            memberReconnected(session);
+        } else if (state.wanted(session)) {
+            resyncLater(session);
         } else {
-            peer.reset(state.now()); // fenced again should it be wanted after all
+            session.reset(state.now()); // fenced again should it be wanted after all
         }
-        renewals.renew(peer);
+        renewals.renew(session);
     }
 
     /**
@@ -466,61 +466,61 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /** A member's new session: it gets what it missed, unless it lost what it had. */
-    private void memberIsBack(Peer peer) {
-        if (lostSomething(peer)) {
-            membership.mustLeave(peer);
-            peer.failed(state.now());
+    private void memberReconnected(MirrorSession session) {
+        if (lostData(session)) {
+            membership.mustLeave(session);
+            session.failed(state.now());
             return;
         }
-        nothingIsStale(peer, peer.last());
-        writes.resend(peer);
-        flushes.resend(peer);
+        clearStaleBlocks(session, session.last());
+        writes.resend(session);
+        flushes.resend(session);
     }
 
-    private boolean lostSomething(Peer peer) {
-        return peer.suspect() || peer.acked() < writes.committed();
+    private boolean lostData(MirrorSession session) {
+        return session.suspect() || session.acked() < writes.committed();
     }
 
-    private void failed(Peer peer, MirrorReply.Failed reply) {
-        boolean deviceAtFault = peer.ready() && reply.code() != ErrorCode.INVALID;
+    private void failed(MirrorSession session, MirrorReply.Failed reply) {
+        boolean deviceAtFault = session.ready() && reply.code() != ErrorCode.INVALID;
         if (reply.code() == ErrorCode.INVALID
-                && (phase == Phase.ACTIVE || takeover.refusesTail(peer))) {
-            peer.reset(state.now()); // the stream broke, not the mirror
+                && (phase == Phase.ACTIVE || takeover.refusesTail(session))) {
+            session.reset(state.now()); // the stream broke, not the mirror
         } else {
-            peer.failed(state.now());
+            session.failed(state.now());
         }
-        sessionOver(peer);
+        sessionEnded(session);
         if (reply.code() == ErrorCode.NO_SPACE) {
-            membership.foundFull(peer);
+            membership.foundFull(session);
         }
         // One that was joining is no longer required: it is no reason to remove it once it is back.
-        if (phase == Phase.ACTIVE && deviceAtFault && state.required(peer)) {
-            membership.mustLeave(peer);
+        if (phase == Phase.ACTIVE && deviceAtFault && state.required(session)) {
+            membership.mustLeave(session);
         }
         tick();
     }
 
-    private void sessionOver(Peer peer) {
+    private void sessionEnded(MirrorSession session) {
         if (phase == Phase.TAKING_OVER) {
-            takeover.broken(peer);
+            takeover.broken(session);
             return;
         }
-        reads.lost(peer);
-        inheritance.ifPresent(own -> own.lost(peer));
+        reads.lost(session);
+        inheritance.ifPresent(own -> own.lost(session));
         eachResync(resync -> {
-            if (resync.dependsOn(peer) && !resync.proposed()) {
+            if (resync.dependsOn(session) && !resync.proposed()) {
                 resync.abandon();
                 resyncs.remove(resync.target());
-                if (resync.target() != peer) {
+                if (resync.target() != session) {
                     resync.target().reset(state.now()); // begins again with another source
                 }
             } else {
-                resync.sourceLost(peer);
+                resync.sourceLost(session);
             }
         });
     }
 
-    private void resyncLater(Peer target) {
+    private void resyncLater(MirrorSession target) {
         Resync resync = new Resync(state, writes, flushes, membership, budget, throttle, target);
         if (resync.begin()) {
             resyncs.put(target, resync);
@@ -552,20 +552,20 @@ final class ExtentCoordinator implements Writes.Listener {
             return;
         }
         if (change instanceof Command.AddMember add) {
-            Peer added = state.peer(add.mirror());
+            MirrorSession added = state.session(add.mirror());
             if (added != null) {
-                Optional.ofNullable(resyncs.remove(added)).ifPresent(Resync::over);
+                Optional.ofNullable(resyncs.remove(added)).ifPresent(Resync::releaseBudget);
                 writes.stopSending(added);
-                state.joinsNot(added);
+                state.stopJoining(added);
                 if (!state.member(added)) {
                     added.reset(state.now());
                 }
             }
         }
         if (change instanceof Command.RemoveMember remove) {
-            Peer removed = state.peer(remove.mirror());
+            MirrorSession removed = state.session(remove.mirror());
             if (removed != null) {
-                sessionOver(removed);
+                sessionEnded(removed);
             }
         }
         forgetDropped();
@@ -580,16 +580,16 @@ final class ExtentCoordinator implements Writes.Listener {
         state.setRow(result.row().getFirst());
         phase = Phase.ACTIVE;
         writes.begin(takeover.end().seq() + 1);
-        for (Peer peer : state.peers()) {
-            if (!state.member(peer) || !peer.ready()) {
-                peer.reset(state.now());
-            } else if (peer.acked() >= writes.committed()
-                    && (activate.lossy() || !peer.suspect())) {
-                peer.trusted();
-                nothingIsStale(peer, takeover.end());
-                state.send(peer, new MirrorRequest.Member(state.roster()));
+        for (MirrorSession session : state.sessions()) {
+            if (!state.member(session) || !session.ready()) {
+                session.reset(state.now());
+            } else if (session.acked() >= writes.committed()
+                    && (activate.lossy() || !session.suspect())) {
+                session.trusted();
+                clearStaleBlocks(session, takeover.end());
+                state.send(session, new MirrorRequest.Member(state.roster()));
             } else {
-                memberIsBack(peer); // its session broke while the proposal was under way
+                memberReconnected(session); // its session broke while the proposal was under way
             }
         }
         state.port.noted(
@@ -609,9 +609,9 @@ final class ExtentCoordinator implements Writes.Listener {
 
     /**
      * What a member held when it was activated is what the extent holds. Only what an override's
-     * mirror could not read is still noted as stale there ({@link Adoption}).
+     * mirror could not read is still noted as stale there ({@link ForcedPromotion}).
      */
-    private void nothingIsStale(Peer member, Position last) {
+    private void clearStaleBlocks(MirrorSession member, Position last) {
         if (!member.stale().isEmpty()) {
             long id = state.nextRequest();
             state.send(member, new MirrorRequest.StartResync(id, last, new BlockSet()));
@@ -632,47 +632,47 @@ final class ExtentCoordinator implements Writes.Listener {
                     return;
                 }
                 fenceAgain();
-                if (writes.underWay() || reads.underWay() || flushes.underWay()) {
+                if (writes.inFlight() || reads.inFlight() || flushes.inFlight()) {
                     state.used();
                 }
-                renewIf(needsPromises());
+                renewIf(needsReadLeases());
                 inheritance.ifPresent(Inheritance::advance);
                 reads.tick();
                 membership.removeIfDue();
                 eachResync(this::watch);
                 settle();
-                quiescent = renewals.atRest() && !resyncing();
+                quiescent = renewals.idle() && !resyncing();
             }
             case DOWN -> {}
         }
     }
 
     private void watch(Resync resync) {
-        if (resync.outOfRoom()) {
+        if (resync.outOfSpace()) {
             membership.foundFull(resync.target());
             resync.target().failed(state.now());
-            sessionOver(resync.target());
+            sessionEnded(resync.target());
         } else if (resync.stalled()) {
             resync.target().reset(state.now());
-            sessionOver(resync.target());
+            sessionEnded(resync.target());
         } else {
-            resync.giveUpLateFetches();
+            resync.timeOutFetches();
         }
     }
 
     private void fenceAgain() {
-        for (Peer peer : state.peers()) {
+        for (MirrorSession session : state.sessions()) {
             boolean retry =
-                    peer.state() == Peer.State.FAILED
-                            && peer.inStateFor(state.now()) > state.timing.term()
-                            && membership.mayTry(peer);
-            if (peer.linkUp() && state.wanted(peer) && (peer.state() == Peer.State.NONE || retry)) {
-                state.fence(peer);
+                    session.state() == MirrorSession.State.FAILED
+                            && session.inStateFor(state.now()) > state.timing.term()
+                            && membership.mayTry(session);
+            if (session.linkUp() && state.wanted(session) && (session.state() == MirrorSession.State.NONE || retry)) {
+                state.fence(session);
             }
         }
     }
 
-    private boolean needsPromises() {
+    private boolean needsReadLeases() {
         return state.inUse()
                 || !resyncs.isEmpty()
                 || inheritance.filter(Inheritance::listing).isPresent()
@@ -695,9 +695,9 @@ final class ExtentCoordinator implements Writes.Listener {
         phase = Phase.DOWN;
         reads.end();
         untilActive.clear();
-        for (Peer peer : state.peers()) {
-            if (peer.ready()) {
-                state.send(peer, new MirrorRequest.Release());
+        for (MirrorSession session : state.sessions()) {
+            if (session.ready()) {
+                state.send(session, new MirrorRequest.Release());
             }
         }
         resign.accept(why);

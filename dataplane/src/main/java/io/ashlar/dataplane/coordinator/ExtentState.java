@@ -34,7 +34,7 @@ final class ExtentState {
     final FailureDetector detector;
 
     /** All mirrors of the extent, in sync or not. */
-    private final Map<MirrorId, Peer> peers = new LinkedHashMap<>();
+    private final Map<MirrorId, MirrorSession> sessions = new LinkedHashMap<>();
 
     /** Resync targets that are required already (H1). */
     private final Set<MirrorId> joining = new LinkedHashSet<>();
@@ -43,7 +43,7 @@ final class ExtentState {
     private ExtentRow row;
 
     /** Follows from the three above; replaced, never changed. */
-    private List<Peer> required = List.of();
+    private List<MirrorSession> required = List.of();
 
     /** Whether mirrors may hold cuts; it stays so for the epoch. */
     private boolean snapshots;
@@ -64,7 +64,7 @@ final class ExtentState {
             MirrorLabel label,
             long epoch,
             ExtentRow row,
-            List<Peer> peers,
+            List<MirrorSession> sessions,
             VolumePolicy policy,
             Timing timing,
             CoordinatorPort port) {
@@ -76,7 +76,7 @@ final class ExtentState {
         this.port = port;
         this.detector = new FailureDetector(this, timing, port.liveness());
         this.usedUntil = port.now();
-        peers.forEach(peer -> this.peers.put(peer.mirror(), peer));
+        sessions.forEach(session -> this.sessions.put(session.mirror(), session));
         updateRequired();
     }
 
@@ -124,115 +124,115 @@ final class ExtentState {
         inherits = yes;
     }
 
-    Collection<Peer> peers() {
-        return peers.values();
+    Collection<MirrorSession> sessions() {
+        return sessions.values();
     }
 
     /** The mirror's peer; null for a mirror that this extent does not have. */
-    @Nullable Peer peer(MirrorId mirror) {
-        return peers.get(mirror);
+    @Nullable MirrorSession session(MirrorId mirror) {
+        return sessions.get(mirror);
     }
 
     /** A mirror that was planned since. */
-    void add(Peer peer) {
-        peers.put(peer.mirror(), peer);
+    void add(MirrorSession session) {
+        sessions.put(session.mirror(), session);
         updateRequired();
     }
 
     /** A mirror that the extent no longer has, and that nobody is waiting for. */
-    void forget(Peer peer) {
-        peers.remove(peer.mirror());
+    void forget(MirrorSession session) {
+        sessions.remove(session.mirror());
         updateRequired();
     }
 
     /** Whether there is no link to any member. */
     boolean cutOff() {
-        return peers.values().stream().filter(this::member).noneMatch(Peer::linkUp);
+        return sessions.values().stream().filter(this::member).noneMatch(MirrorSession::linkUp);
     }
 
-    boolean has(Peer peer) {
-        return row.mirrors().contains(peer.mirror());
+    boolean has(MirrorSession session) {
+        return row.mirrors().contains(session.mirror());
     }
 
     /** Whether there are as many in-sync mirrors as there should be without those that retire. */
-    boolean enoughStay() {
+    boolean enoughNonRetiring() {
         return row.staying() >= policy.mirrors();
     }
 
-    boolean retiring(Peer peer) {
-        return row.retiring().contains(peer.mirror());
+    boolean retiring(MirrorSession session) {
+        return row.retiring().contains(session.mirror());
     }
 
     /** Whether the mirror is, or should become, a member: one that is to go only in need. */
-    boolean wanted(Peer peer) {
-        return member(peer) || (has(peer) && (!retiring(peer) || !enoughStay()));
+    boolean wanted(MirrorSession session) {
+        return member(session) || (has(session) && (!retiring(session) || !enoughNonRetiring()));
     }
 
-    boolean member(Peer peer) {
-        return row.inSync().contains(peer.mirror());
+    boolean member(MirrorSession session) {
+        return row.inSync().contains(session.mirror());
     }
 
     /** Whether the extent's blocks can be read there. */
-    boolean supplies(Peer peer) {
-        return peer.ready()
-                && member(peer)
-                && !peer.suspect()
-                && peer.silentFor(now()) <= timing.stallLimit();
+    boolean canServeReads(MirrorSession session) {
+        return session.ready()
+                && member(session)
+                && !session.suspect()
+                && session.silentFor(now()) <= timing.stallLimit();
     }
 
     /**
      * Those without whom nothing is acknowledged, flushed or read: the in-sync set as last known
      * and whoever is about to be added to it (H1).
      */
-    List<Peer> required() {
+    List<MirrorSession> required() {
         return required;
     }
 
-    boolean required(Peer peer) {
-        return required.contains(peer);
+    boolean required(MirrorSession session) {
+        return required.contains(session);
     }
 
-    boolean joining(Peer peer) {
-        return joining.contains(peer.mirror());
+    boolean joining(MirrorSession session) {
+        return joining.contains(session.mirror());
     }
 
-    void joins(Peer peer) {
-        joining.add(peer.mirror());
+    void startJoining(MirrorSession session) {
+        joining.add(session.mirror());
         updateRequired();
     }
 
-    void joinsNot(Peer peer) {
-        joining.remove(peer.mirror());
+    void stopJoining(MirrorSession session) {
+        joining.remove(session.mirror());
         updateRequired();
     }
 
     private void updateRequired() {
-        List<Peer> next = new ArrayList<>();
-        for (Peer peer : peers.values()) {
-            if (member(peer) || joining(peer)) {
-                next.add(peer);
+        List<MirrorSession> next = new ArrayList<>();
+        for (MirrorSession session : sessions.values()) {
+            if (member(session) || joining(session)) {
+                next.add(session);
             }
         }
         required = next;
     }
 
     /** Sends within the peer's session. */
-    void send(Peer peer, MirrorRequest request) {
-        port.send(peer.server(), new ToMirror(peer.mirror(), epoch, peer.conn(), request));
+    void send(MirrorSession session, MirrorRequest request) {
+        port.send(session.server(), new ToMirror(session.mirror(), epoch, session.conn(), request));
     }
 
     /** Has a mirror renew its promise, which is also its word that it is still there. */
-    void ask(Peer peer, long floor) {
-        send(peer, new MirrorRequest.Ask(peer.ask(now()), floor));
+    void ask(MirrorSession session, long floor) {
+        send(session, new MirrorRequest.Ask(session.ask(now()), floor));
     }
 
     /** Begins a new session with a peer whose link is up. */
-    void fence(Peer peer) {
+    void fence(MirrorSession session) {
         // A mirror that is not there may be made only where it cannot have held acknowledged data:
         // before the extent was first active, or outside the set.
-        boolean mayCreate = row.history().isEmpty() || !member(peer);
-        peer.fencing(now());
-        send(peer, new MirrorRequest.Fence(peer.device(), label, mayCreate));
+        boolean mayCreate = row.history().isEmpty() || !member(session);
+        session.fencing(now());
+        send(session, new MirrorRequest.Fence(session.device(), label, mayCreate));
     }
 
     /** A number that is unique among this coordinator's requests. */

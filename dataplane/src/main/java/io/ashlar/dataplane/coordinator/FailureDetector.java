@@ -25,31 +25,31 @@ final class FailureDetector {
     }
 
     /** Whether a mirror without a session is given up. */
-    boolean unreachable(Peer peer) {
-        long waited = peer.inStateFor(state.now());
+    boolean unreachable(MirrorSession session) {
+        long waited = session.inStateFor(state.now());
         return exceeds(waited, timing.linkGrace())
-                && (!mayConnect(peer)
+                && (!mayConnect(session)
                         || exceeds(waited, slowLimit())
-                        || (state.inUse() && serverSilent(peer, timing.silenceLimit())));
+                        || (state.inUse() && serverSilent(session, timing.silenceLimit())));
     }
 
     /** Whether a mirror has left its {@code Fence} or an {@code Ask} unanswered for too long. */
-    boolean silent(Peer peer) {
-        return overdue(peer, state.inUse());
+    boolean silent(MirrorSession session) {
+        return overdue(session, state.inUse());
     }
 
     /** The same in a takeover, for which a client is always assumed to wait. */
-    boolean silentInTakeover(Peer peer) {
-        return overdue(peer, true);
+    boolean silentInTakeover(MirrorSession session) {
+        return overdue(session, true);
     }
 
-    private boolean overdue(Peer peer, boolean clientWaits) {
+    private boolean overdue(MirrorSession session, boolean clientWaits) {
         long now = state.now();
         long waited =
-                peer.state() == Peer.State.FENCING ? peer.inStateFor(now) : peer.silentFor(now);
+                session.state() == MirrorSession.State.FENCING ? session.inStateFor(now) : session.silentFor(now);
         return exceeds(waited, timing.silenceLimit())
                 && (exceeds(waited, slowLimit())
-                        || (clientWaits && serverSilent(peer, timing.silenceLimit())));
+                        || (clientWaits && serverSilent(session, timing.silenceLimit())));
     }
 
     /**
@@ -57,22 +57,22 @@ final class FailureDetector {
      * for the sake of redundancy only. A server that has its session with the metadata group is
      * given longer: its mirror may be keeping a promise to an older coordinator.
      */
-    boolean mayStillAnswer(Peer peer, long startedAt) {
+    boolean mayStillAnswer(MirrorSession session, long startedAt) {
         long now = state.now();
-        boolean expected = peer.expected();
+        boolean expected = session.expected();
         long silence = expected ? 2 * timing.term() : timing.silenceLimit();
-        return switch (peer.state()) {
+        return switch (session.state()) {
             case FENCING -> {
-                long waited = peer.inStateFor(now);
+                long waited = session.inStateFor(now);
                 yield !exceeds(waited, expected ? silence : timing.stallLimit())
-                        || (!exceeds(waited, slowLimit()) && !serverSilent(peer, silence));
+                        || (!exceeds(waited, slowLimit()) && !serverSilent(session, silence));
             }
             case NONE -> {
                 long waited = now - startedAt;
                 yield !exceeds(waited, expected ? timing.term() : timing.linkGrace())
-                        || (mayConnect(peer)
+                        || (mayConnect(session)
                                 && !exceeds(waited, slowLimit())
-                                && !serverSilent(peer, silence));
+                                && !serverSilent(session, silence));
             }
             case FAILED, READY -> false;
         };
@@ -82,12 +82,12 @@ final class FailureDetector {
         return Math.max(timing.slowLimit(), timing.silenceLimit());
     }
 
-    private boolean mayConnect(Peer peer) {
-        return peer.linkUp() || liveness.isConnecting(peer.server());
+    private boolean mayConnect(MirrorSession session) {
+        return session.linkUp() || liveness.isConnecting(session.server());
     }
 
-    private boolean serverSilent(Peer peer, long time) {
-        return !peer.local() && liveness.silent(peer.server(), time, state.now());
+    private boolean serverSilent(MirrorSession session, long time) {
+        return !session.local() && liveness.silent(session.server(), time, state.now());
     }
 
     /** Whether the loop has run for more than {@code limit} within the last {@code waited}. */

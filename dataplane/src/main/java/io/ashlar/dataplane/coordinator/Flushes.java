@@ -34,20 +34,20 @@ final class Flushes {
 
     private final ExtentState state;
     private final Writes writes;
-    private final BooleanSupplier promisesHold;
-    private final FlushRhythm rhythm = new FlushRhythm();
+    private final BooleanSupplier readLeasesValid;
+    private final FlushPredictor predictor = new FlushPredictor();
     private final SequencedMap<Long, Flush> open = new LinkedHashMap<>();
     private long durable = NOTHING;
 
     /**
      * Without any.
      *
-     * @param promisesHold whether no later coordinator can have acknowledged anything
+     * @param readLeasesValid whether no later coordinator can have acknowledged anything
      */
-    Flushes(ExtentState state, Writes writes, BooleanSupplier promisesHold) {
+    Flushes(ExtentState state, Writes writes, BooleanSupplier readLeasesValid) {
         this.state = state;
         this.writes = writes;
-        this.promisesHold = promisesHold;
+        this.readLeasesValid = readLeasesValid;
     }
 
     /**
@@ -56,13 +56,13 @@ final class Flushes {
      */
     void submit(Reply<Done> reply) {
         long through = writes.lastSeq();
-        rhythm.asked(through);
+        predictor.asked(through);
         Map.Entry<Long, Flush> newest = open.lastEntry();
-        if (clean() && promisesHold.getAsBoolean()) {
+        if (clean() && readLeasesValid.getAsBoolean()) {
             reply.done(Done.DONE);
         } else if (newest != null
                 && newest.getValue().through() == through
-                && promisesHold.getAsBoolean()) {
+                && readLeasesValid.getAsBoolean()) {
             newest.getValue().replies().add(reply);
         } else {
             begin(List.of(reply));
@@ -75,17 +75,17 @@ final class Flushes {
     }
 
     /** Whether a flush of the volume has nothing to do here, and nothing to learn. */
-    boolean unconcerned() {
-        return clean() && rhythm.knows(durable);
+    boolean canBeSkipped() {
+        return clean() && predictor.knows(durable);
     }
 
-    boolean underWay() {
+    boolean inFlight() {
         return !open.isEmpty();
     }
 
     /** A change got its seq, and was sent. */
     void sequenced() {
-        if (rhythm.expects(writes.lastSeq())) {
+        if (predictor.expects(writes.lastSeq())) {
             begin(List.of());
         }
     }
@@ -95,34 +95,34 @@ final class Flushes {
         Flush flush =
                 new Flush(writes.lastSeq(), new HashSet<>(), new ArrayList<>(replies), state.now());
         open.put(id, flush);
-        for (Peer peer : state.required()) {
-            if (peer.ready()) {
-                state.send(peer, new MirrorRequest.Flush(id, flush.through()));
+        for (MirrorSession session : state.required()) {
+            if (session.ready()) {
+                state.send(session, new MirrorRequest.Flush(id, flush.through()));
             }
         }
     }
 
-    /** Sends the open flushes that {@code peer} has not answered; after the writes they cover. */
-    void resend(Peer peer) {
+    /** Sends the open flushes that {@code session} has not answered; after the writes they cover. */
+    void resend(MirrorSession session) {
         open.forEach((id, flush) -> {
-            if (!flush.answered().contains(peer.mirror())) {
-                state.send(peer, new MirrorRequest.Flush(id, flush.through()));
+            if (!flush.answered().contains(session.mirror())) {
+                state.send(session, new MirrorRequest.Flush(id, flush.through()));
             }
         });
     }
 
-    void received(Peer peer, MirrorReply.Flushed reply) {
+    void received(MirrorSession session, MirrorReply.Flushed reply) {
         Flush flush = open.get(reply.id());
         if (flush != null) {
-            flush.answered().add(peer.mirror());
+            flush.answered().add(session.mirror());
             advance();
         }
     }
 
-    /** Whether some flush has waited for {@code peer} since before {@code then}. */
-    boolean waitsSince(Peer peer, long then) {
+    /** Whether some flush has waited for {@code session} since before {@code then}. */
+    boolean waitsSince(MirrorSession session, long then) {
         for (Flush flush : open.values()) {
-            if (flush.askedAt() - then < 0 && !flush.answered().contains(peer.mirror())) {
+            if (flush.askedAt() - then < 0 && !flush.answered().contains(session.mirror())) {
                 return true;
             }
         }
@@ -162,8 +162,8 @@ final class Flushes {
         if (writes.committed() < flush.through()) {
             return false;
         }
-        for (Peer peer : state.required()) {
-            if (!flush.answered().contains(peer.mirror())) {
+        for (MirrorSession session : state.required()) {
+            if (!flush.answered().contains(session.mirror())) {
                 return false;
             }
         }

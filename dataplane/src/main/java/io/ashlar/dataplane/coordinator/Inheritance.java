@@ -27,8 +27,8 @@ final class Inheritance {
     private final BlockSource origin;
     private final long firstBlock;
     private final OwnBlocks own;
-    private final Map<Peer, Long> asked = new HashMap<>();
-    private final Set<Peer> answered = new HashSet<>();
+    private final Map<MirrorSession, Long> asked = new HashMap<>();
+    private final Set<MirrorSession> answered = new HashSet<>();
     private @Nullable BlockSet common;
     private boolean listed;
     private boolean over;
@@ -57,13 +57,13 @@ final class Inheritance {
             return;
         }
         boolean all = true;
-        for (Peer peer : state.peers()) {
-            if (state.member(peer) && !peer.suspect() && !answered.contains(peer)) {
+        for (MirrorSession session : state.sessions()) {
+            if (state.member(session) && !session.suspect() && !answered.contains(session)) {
                 all = false;
-                if (peer.ready() && !asked.containsKey(peer)) {
+                if (session.ready() && !asked.containsKey(session)) {
                     long id = state.nextRequest();
-                    asked.put(peer, id);
-                    state.send(peer, new MirrorRequest.ListChanged(id, 0));
+                    asked.put(session, id);
+                    state.send(session, new MirrorRequest.ListChanged(id, 0));
                 }
             }
         }
@@ -76,17 +76,17 @@ final class Inheritance {
     }
 
     /** The session with a mirror is over. */
-    void lost(Peer peer) {
-        asked.remove(peer);
+    void lost(MirrorSession session) {
+        asked.remove(session);
     }
 
     /** True if this was an answer; {@code lastSeq} is that of the newest change. */
-    boolean received(Peer peer, MirrorReply.Changed reply, long lastSeq) {
-        if (!asked.remove(peer, reply.id())) {
+    boolean received(MirrorSession session, MirrorReply.Changed reply, long lastSeq) {
+        if (!asked.remove(session, reply.id())) {
             return false;
         }
         if (!listed) {
-            answered.add(peer);
+            answered.add(session);
             countsFrom = lastSeq;
             if (common == null) {
                 common = reply.blocks();
@@ -121,7 +121,7 @@ final class Inheritance {
     }
 
     /** What a read that is sent now has from the origin, if anything. */
-    Optional<Bequest> of(BlockRange range) {
+    Optional<InheritedRead> of(BlockRange range) {
         if (over || own.containsAll(range)) {
             return Optional.empty();
         }
@@ -131,17 +131,17 @@ final class Inheritance {
                 inherited.set(i);
             }
         }
-        return Optional.of(new Bequest(range.count(), inherited));
+        return Optional.of(new InheritedRead(range.count(), inherited));
     }
 
     /** Fetches it; {@code then} hears when it is there, or why it is not. */
-    void fetch(PendingRead read, Bequest bequest, Reply<Bequest> then) {
-        long first = firstBlock + read.range().first() + bequest.from();
-        int count = bequest.to() - bequest.from();
+    void fetch(PendingRead read, InheritedRead inherited, Reply<InheritedRead> then) {
+        long first = firstBlock + read.range().first() + inherited.from();
+        int count = inherited.to() - inherited.from();
         if (read.survey()) {
-            origin.survey(first, count, Reply.then(kinds -> then.done(bequest.with(kinds)), then));
+            origin.survey(first, count, Reply.then(kinds -> then.done(inherited.with(kinds)), then));
         } else {
-            origin.read(first, count, Reply.then(found -> then.done(bequest.with(found)), then));
+            origin.read(first, count, Reply.then(found -> then.done(inherited.with(found)), then));
         }
     }
 }

@@ -19,7 +19,7 @@ public record LayeredBlocks(BlockSource own, BlockSource origin) implements Bloc
         own.survey(first, count, Reply.then(kinds -> read(first, absent(kinds), reply), reply));
     }
 
-    private void read(long first, Bequest part, Reply<Payload> reply) {
+    private void read(long first, InheritedRead part, Reply<Payload> reply) {
         if (part.none()) {
             own.read(first, part.count(), reply);
         } else if (part.whole()) {
@@ -32,19 +32,19 @@ public record LayeredBlocks(BlockSource own, BlockSource origin) implements Bloc
         }
     }
 
-    private void inherit(long first, Bequest part, @Nullable Payload found, Reply<Payload> reply) {
+    private void inherit(long first, InheritedRead part, @Nullable Payload found, Reply<Payload> reply) {
         origin.read(
                 first + part.from(),
                 part.to() - part.from(),
                 Reply.then(inherited -> reply.done(part.with(inherited).over(found)), reply));
     }
 
-    private static Bequest absent(byte[] kinds) {
+    private static InheritedRead absent(byte[] kinds) {
         BitSet absent = new BitSet(kinds.length);
         for (int i = 0; i < kinds.length; i++) {
             absent.set(i, kinds[i] == PageImage.ABSENT);
         }
-        return new Bequest(kinds.length, absent);
+        return new InheritedRead(kinds.length, absent);
     }
 
     @Override
@@ -53,7 +53,7 @@ public record LayeredBlocks(BlockSource own, BlockSource origin) implements Bloc
     }
 
     private void survey(long first, byte[] kinds, Reply<byte[]> reply) {
-        Bequest part = absent(kinds);
+        InheritedRead part = absent(kinds);
         if (part.none()) {
             reply.done(kinds);
             return;

@@ -36,7 +36,7 @@ final class Layout {
     }
 
     /** The pieces of {@code count} blocks from {@code first}, none longer than {@code longest}. */
-    List<Piece> cut(long first, long count, int longest) {
+    List<Piece> split(long first, long count, int longest) {
         List<Piece> pieces = new ArrayList<>(1);
         long at = 0;
         while (at < count) {

@@ -21,8 +21,8 @@ final class LossReport {
     private static final long RETRY = Duration.ofSeconds(5).toNanos();
 
     private final CoordinatorPort port;
-    private boolean untold;
-    private boolean told;
+    private boolean unreported;
+    private boolean reported;
     private long servingSince;
     private long recordedAt;
 
@@ -32,28 +32,28 @@ final class LossReport {
 
     /** The volume is served from now on. */
     void begin(Collection<ExtentRow> rows) {
-        untold = rows.stream().anyMatch(ExtentRow::lossUntold);
+        unreported = rows.stream().anyMatch(ExtentRow::lossUntold);
         servingSince = port.now();
         recordedAt = servingSince;
     }
 
     /** A client's flush is done. */
     void flushed() {
-        told = true;
+        reported = true;
     }
 
     /** Has it recorded, once it is due, until the rows say so. */
     void tick(Supplier<Collection<ExtentRow>> current, long epoch) {
         long now = port.now();
-        if (!untold
-                || !told
+        if (!unreported
+                || !reported
                 || now - servingSince < Timing.LOSS_GRACE
                 || now - recordedAt < RETRY) {
             return;
         }
         recordedAt = now;
         Collection<ExtentRow> rows = current.get();
-        untold = rows.stream().anyMatch(ExtentRow::lossUntold);
+        unreported = rows.stream().anyMatch(ExtentRow::lossUntold);
         for (ExtentRow row : rows) {
             if (row.lossUntold()) {
                 port.propose(

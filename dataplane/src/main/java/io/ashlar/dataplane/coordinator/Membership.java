@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 final class Membership {
 
     /** A mirror whose device is full, or that was gone, rests so long, then twice as long. */
-    private static final Duration FIRST_REST = Duration.ofSeconds(1);
+    private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
 
-    private static final Duration LONGEST_REST = Duration.ofSeconds(10);
+    private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
     private final ExtentState state;
     private final Writes writes;
     private final Flushes flushes;
     private final SlowMirrors slow = new SlowMirrors();
-    private final MirrorBackoff full = new MirrorBackoff(FIRST_REST, LONGEST_REST);
+    private final MirrorBackoff full = new MirrorBackoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
     /** Clients wait at each break of a link that comes and goes. */
-    private final MirrorBackoff gone = new MirrorBackoff(FIRST_REST, LONGEST_REST);
+    private final MirrorBackoff gone = new MirrorBackoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
     private final Set<MirrorId> lost = new HashSet<>();
     private Command.@Nullable MemberChange proposed;
@@ -49,32 +49,32 @@ final class Membership {
     }
 
     /** A member's device lost data or refuses: it has to leave, whatever its link says. */
-    void mustLeave(Peer peer) {
-        lost.add(peer.mirror());
+    void mustLeave(MirrorSession session) {
+        lost.add(session.mirror());
     }
 
     /** A mirror's device refused what it was sent for want of room. */
-    void foundFull(Peer peer) {
-        if (full.begin(peer.mirror(), state.now())) {
-            state.port.noted(new Note.MirrorFull(state.extent(), peer.mirror()));
+    void foundFull(MirrorSession session) {
+        if (full.begin(session.mirror(), state.now())) {
+            state.port.noted(new Note.MirrorFull(state.extent(), session.mirror()));
         }
     }
 
     /** Whether one whose device was full may be tried again. */
-    boolean mayTry(Peer peer) {
-        return full.over(peer.mirror(), state.now());
+    boolean mayTry(MirrorSession session) {
+        return full.over(session.mirror(), state.now());
     }
 
     /** Whether nobody is left who could go on alone. */
     boolean allMustLeave() {
-        return state.required().stream().allMatch(peer -> lost.contains(peer.mirror()));
+        return state.required().stream().allMatch(session -> lost.contains(session.mirror()));
     }
 
     /**
      * Whether a target that has caught up may join: one that was slow, or gone again and again, has
      * to rest.
      */
-    boolean mayJoin(Peer target, long laggedAt) {
+    boolean mayJoin(MirrorSession target, long laggedAt) {
         return proposed == null
                 && gone.over(target.mirror(), state.now())
                 && slow.mayJoin(target.mirror(), laggedAt, state.now());
@@ -85,7 +85,7 @@ final class Membership {
     }
 
     /** Proposes to add a target that is ready and promised. */
-    void add(Peer target) {
+    void add(MirrorSession target) {
         propose(
                 new Command.AddMember(
                         state.extent(), state.epoch, state.row().setVersion(), target.mirror()));
@@ -99,22 +99,22 @@ final class Membership {
         if (!mayRemove()) {
             return;
         }
-        for (Peer peer : state.required()) {
+        for (MirrorSession session : state.required()) {
             Optional<LeaveReason> why =
-                    state.member(peer) ? whyRemove(peer) : Optional.<LeaveReason>empty();
+                    state.member(session) ? whyRemove(session) : Optional.<LeaveReason>empty();
             if (why.isEmpty()) {
-                leaving.remove(peer.mirror());
+                leaving.remove(session.mirror());
                 continue;
             }
-            if (!othersHoldEverything(peer, why.get())) {
+            if (!othersHoldEverything(session, why.get())) {
                 continue;
             }
-            Due due = leaving.get(peer.mirror());
+            Due due = leaving.get(session.mirror());
             if (due == null || due.why() != why.get()) {
-                leaving.put(peer.mirror(), new Due(why.get(), state.now()));
-                others(peer).filter(Peer::ready).forEach(o -> state.ask(o, writes.committed()));
-            } else if (others(peer).anyMatch(other -> remains(other, due))) {
-                remove(peer, due.why());
+                leaving.put(session.mirror(), new Due(why.get(), state.now()));
+                others(session).filter(MirrorSession::ready).forEach(o -> state.ask(o, writes.committed()));
+            } else if (others(session).anyMatch(other -> remains(other, due))) {
+                remove(session, due.why());
                 return;
             }
         }
@@ -127,68 +127,68 @@ final class Membership {
     /** Whether a member is to leave, for which the others' promises must hold. */
     boolean removalDue() {
         return mayRemove()
-                && state.required().stream().anyMatch(peer -> whyRemove(peer).isPresent());
+                && state.required().stream().anyMatch(session -> whyRemove(session).isPresent());
     }
 
     /** A mirror has renewed its promise: a removal may have waited for it. */
-    void heard() {
+    void readLeaseRenewed() {
         if (!leaving.isEmpty()) {
             removeIfDue();
         }
     }
 
-    private Stream<Peer> others(Peer leaver) {
-        return state.required().stream().filter(peer -> peer != leaver);
+    private Stream<MirrorSession> others(MirrorSession leaver) {
+        return state.required().stream().filter(session -> session != leaver);
     }
 
-    private boolean remains(Peer peer, Due due) {
-        return state.member(peer)
-                && holdsEverything(peer, due.why())
-                && peer.heardSince(due.since());
+    private boolean remains(MirrorSession session, Due due) {
+        return state.member(session)
+                && holdsEverything(session, due.why())
+                && session.answeredSince(due.since());
     }
 
-    private void remove(Peer peer, LeaveReason why) {
+    private void remove(MirrorSession session, LeaveReason why) {
         if (why == LeaveReason.SLOW) {
-            slow.struck(peer.mirror(), state.now());
+            slow.removed(session.mirror(), state.now());
         }
         if (why == LeaveReason.UNREACHABLE || why == LeaveReason.SILENT) {
-            gone.begin(peer.mirror(), state.now());
+            gone.begin(session.mirror(), state.now());
         }
         state.port.noted(
                 new Note.RemovalProposed(
                         state.extent(),
-                        peer.mirror(),
+                        session.mirror(),
                         why.text(),
                         why == LeaveReason.SLOW,
                         why == LeaveReason.RETIRING));
         propose(
                 new Command.RemoveMember(
-                        state.extent(), state.epoch, state.row().setVersion(), peer.mirror()));
+                        state.extent(), state.epoch, state.row().setVersion(), session.mirror()));
     }
 
-    private Optional<LeaveReason> whyRemove(Peer peer) {
-        if (lost.contains(peer.mirror())) {
+    private Optional<LeaveReason> whyRemove(MirrorSession session) {
+        if (lost.contains(session.mirror())) {
             return Optional.of(LeaveReason.LOST);
         }
-        return switch (peer.state()) {
+        return switch (session.state()) {
             case NONE ->
-                    state.detector.unreachable(peer)
+                    state.detector.unreachable(session)
                             ? Optional.of(LeaveReason.UNREACHABLE)
                             : Optional.empty();
             case FENCING ->
-                    state.detector.silent(peer)
+                    state.detector.silent(session)
                             ? Optional.of(LeaveReason.SILENT)
                             : Optional.empty();
             case FAILED -> Optional.of(LeaveReason.REFUSES);
             case READY -> {
-                if (state.detector.silent(peer)) {
+                if (state.detector.silent(session)) {
                     yield Optional.of(LeaveReason.SILENT);
                 }
-                if (slow(peer)) {
+                if (slow(session)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
                 // Only when its replacement is in sync: a move never lowers redundancy.
-                yield state.retiring(peer) && state.enoughStay()
+                yield state.retiring(session) && state.enoughNonRetiring()
                         ? Optional.of(LeaveReason.RETIRING)
                         : Optional.empty();
             }
@@ -196,12 +196,12 @@ final class Membership {
     }
 
     /** Slowness alone never takes a volume below its policy. */
-    private boolean slow(Peer peer) {
+    private boolean slow(MirrorSession session) {
         if (state.row().inSync().size() <= state.policy.minInSync()) {
             return false;
         }
         long then = state.detector.slowSince();
-        return writes.lacksSince(peer) - then < 0 || flushes.waitsSince(peer, then);
+        return writes.lacksSince(session) - then < 0 || flushes.waitsSince(session, then);
     }
 
     /**
@@ -209,15 +209,15 @@ final class Membership {
      * that was right (H20). Others that are due to leave themselves are no reason to keep it: two
      * mirrors lost at once would else keep each other in the set for ever.
      */
-    private boolean othersHoldEverything(Peer leaving, LeaveReason why) {
+    private boolean othersHoldEverything(MirrorSession leaving, LeaveReason why) {
         boolean someoneDoes = false;
-        for (Peer peer : state.required()) {
-            if (peer == leaving) {
+        for (MirrorSession session : state.required()) {
+            if (session == leaving) {
                 continue;
             }
-            if (holdsEverything(peer, why)) {
-                someoneDoes |= state.member(peer); // one that joins may yet fail to
-            } else if (!state.member(peer) || whyRemove(peer).isEmpty()) {
+            if (holdsEverything(session, why)) {
+                someoneDoes |= state.member(session); // one that joins may yet fail to
+            } else if (!state.member(session) || whyRemove(session).isEmpty()) {
                 return false;
             }
         }
@@ -225,17 +225,17 @@ final class Membership {
     }
 
     /** Its promise holds: after a sleep of this coordinator it has been heard again. */
-    private boolean holdsEverything(Peer peer, LeaveReason why) {
-        return peer.ready()
-                && !peer.suspect()
-                && (why == LeaveReason.RETIRING ? keepsUp(peer) : writes.hasAll(peer))
-                && peer.promiseHolds(state.now())
-                && peer.silentFor(state.now()) <= state.timing.stallLimit();
+    private boolean holdsEverything(MirrorSession session, LeaveReason why) {
+        return session.ready()
+                && !session.suspect()
+                && (why == LeaveReason.RETIRING ? keepsUp(session) : writes.hasAll(session))
+                && session.readLeaseValid(state.now())
+                && session.silentFor(state.now()) <= state.timing.stallLimit();
     }
 
     /** A mirror that retires holds no write up, so some write may be on its way at every look. */
-    private boolean keepsUp(Peer peer) {
-        return state.now() - writes.lacksSince(peer) <= state.timing.stallLimit();
+    private boolean keepsUp(MirrorSession session) {
+        return state.now() - writes.lacksSince(session) <= state.timing.stallLimit();
     }
 
     private void propose(Command.MemberChange change) {
@@ -262,15 +262,15 @@ final class Membership {
         ExtentRow before = state.row();
         ExtentRow after = result.row().getFirst();
         state.setRow(after);
-        for (Peer peer : state.peers()) {
-            boolean was = before.inSync().contains(peer.mirror());
-            boolean is = after.inSync().contains(peer.mirror());
+        for (MirrorSession session : state.sessions()) {
+            boolean was = before.inSync().contains(session.mirror());
+            boolean is = after.inSync().contains(session.mirror());
             if (was && !is) {
-                lost.remove(peer.mirror());
-                peer.reset(state.now());
-                state.port.noted(new Note.MemberRemoved(state.extent(), peer.mirror()));
+                lost.remove(session.mirror());
+                session.reset(state.now());
+                state.port.noted(new Note.MemberRemoved(state.extent(), session.mirror()));
             } else if (!was && is) {
-                state.port.noted(new Note.MemberAdded(state.extent(), peer.mirror()));
+                state.port.noted(new Note.MemberAdded(state.extent(), session.mirror()));
             }
         }
         return true;

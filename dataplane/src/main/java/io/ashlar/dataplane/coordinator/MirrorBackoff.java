@@ -12,13 +12,13 @@ import java.util.Map;
 final class MirrorBackoff {
 
     /** One that nothing happened to for so many rests is forgiven. */
-    private static final int FORGIVEN_AFTER = 10;
+    private static final int RESET_AFTER = 10;
 
-    private record Rest(long since, long length) {}
+    private record Backoff(long since, long length) {}
 
     private final long first;
     private final long longest;
-    private final Map<MirrorId, Rest> backoff = new HashMap<>();
+    private final Map<MirrorId, Backoff> backoffs = new HashMap<>();
 
     MirrorBackoff(Duration first, Duration longest) {
         this.first = first.toNanos();
@@ -27,23 +27,23 @@ final class MirrorBackoff {
 
     /** It went wrong: a rest begins. True if it did not go wrong before of late. */
     boolean begin(MirrorId mirror, long now) {
-        Rest before = backoff.get(mirror);
-        if (before == null || now - before.since() >= FORGIVEN_AFTER * before.length()) {
-            backoff.put(mirror, new Rest(now, first));
+        Backoff before = backoffs.get(mirror);
+        if (before == null || now - before.since() >= RESET_AFTER * before.length()) {
+            backoffs.put(mirror, new Backoff(now, first));
             return true;
         }
-        backoff.put(mirror, new Rest(now, Math.min(2 * before.length(), longest)));
+        backoffs.put(mirror, new Backoff(now, Math.min(2 * before.length(), longest)));
         return false;
     }
 
     /** Whether it ever rested. */
     boolean any(MirrorId mirror) {
-        return backoff.containsKey(mirror);
+        return backoffs.containsKey(mirror);
     }
 
     /** Whether it need not be left alone now. */
     boolean over(MirrorId mirror, long now) {
-        Rest rest = backoff.get(mirror);
-        return rest == null || now - rest.since() >= rest.length();
+        Backoff backoff = backoffs.get(mirror);
+        return backoff == null || now - backoff.since() >= backoff.length();
     }
 }

@@ -16,21 +16,21 @@ import java.util.function.LongSupplier;
 public final class OriginCopy {
 
     /** How much is looked through at once: holes cost next to nothing. */
-    private static final int SURVEYED = 64 * Blocks.PER_PAGE;
+    private static final int SCAN_BLOCKS = 64 * Blocks.PER_PAGE;
 
     private static final long SECOND = 1_000_000_000;
 
     /** What failed is tried again. */
-    private static final long AGAIN = SECOND;
+    private static final long RETRY_DELAY = SECOND;
 
     /** Others may have made room; mirrors may have come back. */
-    private static final long LOOK_AGAIN = 5 * SECOND;
+    private static final long RECHECK_DELAY = 5 * SECOND;
 
     /** What cannot be read was perhaps repaired. */
-    private static final long START_AGAIN = 60 * SECOND;
+    private static final long RESTART_DELAY = 60 * SECOND;
 
     /** So many times what is left to copy has to be free: others need room, too. */
-    private static final int ROOM = 2;
+    private static final int FREE_SPACE_FACTOR = 2;
 
     private final ByteAccess volume;
     private final long blocks;
@@ -39,10 +39,10 @@ public final class OriginCopy {
     private final Runnable copied;
 
     /** Whether {@link #tick} is running; an answer within it does not enter it again. */
-    private boolean going;
+    private boolean running;
 
     /** Whether a request is unanswered; there is one at most. */
-    private boolean underWay;
+    private boolean inFlight;
 
     /** Nothing is asked for before then. */
     private long pausesUntil;
@@ -91,19 +91,19 @@ public final class OriginCopy {
 
     /** Goes on, as far as budget and room let it. */
     public void tick() {
-        if (going) {
+        if (running) {
             return; // an answer came at once
         }
-        going = true;
+        running = true;
         try {
-            while (!underWay && clock.getAsLong() - pausesUntil >= 0 && goOn()) {}
+            while (!inFlight && clock.getAsLong() - pausesUntil >= 0 && proceed()) {}
         } finally {
-            going = false;
+            running = false;
         }
     }
 
     /** One step; false if it has to wait for the budget. */
-    private boolean goOn() {
+    private boolean proceed() {
         if (next < foundTo) {
             int at = found.nextSetBit((int) (next - foundFrom));
             next = at < 0 ? foundTo : foundFrom + at;
@@ -121,12 +121,12 @@ public final class OriginCopy {
             unreadable = false;
             left = 0;
             begin();
-            pause(START_AGAIN);
+            pause(RESTART_DELAY);
         } else {
-            underWay = true;
+            inFlight = true;
             volume.flushInternal(
                     new Next<>(_ -> {
-                        pause(LOOK_AGAIN);
+                        pause(RECHECK_DELAY);
                         copied.run();
                     }));
         }
@@ -140,9 +140,9 @@ public final class OriginCopy {
     }
 
     private void survey() {
-        int count = (int) Math.min(SURVEYED, blocks - next);
-        underWay = true;
-        volume.surveyInherited(
+        int count = (int) Math.min(SCAN_BLOCKS, blocks - next);
+        inFlight = true;
+        volume.findInherited(
                 next,
                 count,
                 new Next<>(data -> {
@@ -161,14 +161,14 @@ public final class OriginCopy {
         long end = Math.min(foundTo, (next / Blocks.PER_PAGE + 1) * Blocks.PER_PAGE);
         BitSet data = found.get((int) (next - foundFrom), (int) (end - foundFrom));
         int count = data.cardinality();
-        if (volume.roomBytes() / ROOM < left << Blocks.SHIFT) {
-            pause(LOOK_AGAIN);
+        if (volume.freeBytes() / FREE_SPACE_FACTOR < left << Blocks.SHIFT) {
+            pause(RECHECK_DELAY);
             return true;
         }
         if (!budget.take((long) count << Blocks.SHIFT, clock.getAsLong())) {
             return false;
         }
-        underWay = true;
+        inFlight = true;
         volume.copyInherited(
                 next,
                 (int) (end - next),
@@ -195,19 +195,19 @@ public final class OriginCopy {
 
         @Override
         public void done(T result) {
-            underWay = false;
+            inFlight = false;
             action.accept(result);
             tick();
         }
 
         @Override
         public void failed(ErrorCode code, String message) {
-            underWay = false;
+            inFlight = false;
             if (code == ErrorCode.CORRUPT && counted && next < blocks) {
                 unreadable = true;
                 next = Math.min(blocks, (next / Blocks.PER_PAGE + 1) * Blocks.PER_PAGE);
             } else {
-                pause(AGAIN);
+                pause(RETRY_DELAY);
             }
         }
     }

@@ -29,12 +29,12 @@ final class PendingRead {
     private final @Nullable Reply<Payload> blocksReply;
     private final @Nullable Reply<byte[]> kindsReply;
     private final List<Bad> bad = new ArrayList<>();
-    private final List<Peer> late = new ArrayList<>();
-    private @Nullable Peer peer;
+    private final List<MirrorSession> late = new ArrayList<>();
+    private @Nullable MirrorSession session;
     private long sentAt;
     private @Nullable Payload blocks;
     private byte @Nullable [] kinds;
-    private @Nullable Bequest bequest;
+    private @Nullable InheritedRead inherited;
     private long waitsFor;
     private boolean placed;
     private boolean ownOnly;
@@ -92,17 +92,17 @@ final class PendingRead {
         waitsFor = Math.max(waitsFor, seq);
     }
 
-    void sentTo(Peer source, long now) {
-        peer = source;
+    void sentTo(MirrorSession source, long now) {
+        session = source;
         sentAt = now;
     }
 
-    boolean sentTo(Peer other) {
-        return peer == other;
+    boolean sentTo(MirrorSession other) {
+        return session == other;
     }
 
-    Peer peer() {
-        return Optional.ofNullable(peer).orElseThrow();
+    MirrorSession session() {
+        return Optional.ofNullable(session).orElseThrow();
     }
 
     /** When it was sent to where it is. */
@@ -112,7 +112,7 @@ final class PendingRead {
 
     /** Where it is it has waited for too long: it is read there again only if nowhere else. */
     void late() {
-        late.add(peer());
+        late.add(session());
     }
 
     /** Where it is now nothing comes at all: who was late before may be well again. */
@@ -120,35 +120,35 @@ final class PendingRead {
         late.clear();
     }
 
-    boolean wasLateAt(Peer source) {
+    boolean wasLateAt(MirrorSession source) {
         return late.contains(source);
     }
 
     void unsent() {
-        peer = null;
+        session = null;
         blocks = null;
         kinds = null;
-        bequest = null;
+        inherited = null;
     }
 
     /** Part of what it asks for, or all, is inherited. */
-    void inherits(Bequest part) {
-        bequest = part;
+    void inherits(InheritedRead part) {
+        inherited = part;
     }
 
     /** Whether it was sent again since, with another part or none. */
-    boolean inheritsNot(Bequest part) {
-        return bequest != part;
+    boolean isSuperseded(InheritedRead part) {
+        return inherited != part;
     }
 
     /** Whether nothing is missing but what is inherited. */
     boolean awaitsOrigin() {
-        return bequest != null && !bequest.arrived() && ownFetched();
+        return inherited != null && !inherited.arrived() && ownFetched();
     }
 
     /** Whether the mirrors' part is there, if they have any. */
     private boolean ownFetched() {
-        return blocks != null || kinds != null || (bequest != null && bequest.whole());
+        return blocks != null || kinds != null || (inherited != null && inherited.whole());
     }
 
     void fetched(Payload payload) {
@@ -160,7 +160,7 @@ final class PendingRead {
     }
 
     boolean fetched() {
-        return ownFetched() && (bequest == null || bequest.arrived());
+        return ownFetched() && (inherited == null || inherited.arrived());
     }
 
     void corruptAt(MirrorId mirror, MirrorReply.Corrupt reply) {
@@ -195,10 +195,10 @@ final class PendingRead {
     void finish() {
         if (blocksReply != null) {
             Payload own = blocks;
-            blocksReply.done(bequest == null ? Objects.requireNonNull(own) : bequest.over(own));
+            blocksReply.done(inherited == null ? Objects.requireNonNull(own) : inherited.over(own));
         } else if (kindsReply != null) {
             byte[] own = kinds;
-            kindsReply.done(bequest == null ? Objects.requireNonNull(own) : bequest.over(own));
+            kindsReply.done(inherited == null ? Objects.requireNonNull(own) : inherited.over(own));
         }
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reads {
 
-    private static final int MAX_MENDING = 64;
+    private static final int MAX_REPAIRS = 64;
 
     /** More than any number of reads under way. */
     private static final int LATE = 1 << 29;
@@ -37,8 +37,8 @@ final class Reads {
     /** Reads that a mirror is to answer, by request id. */
     private final Map<Long, PendingRead> sent = new HashMap<>();
 
-    /** Blocks that are being read for a repair; at most {@link #MAX_MENDING}. */
-    private final Set<Long> mending = new HashSet<>();
+    /** Blocks that are being read for a repair; at most {@link #MAX_REPAIRS}. */
+    private final Set<Long> repairing = new HashSet<>();
 
     /** Reads that the origin is to answer. */
     private final Set<PendingRead> inheriting = new HashSet<>();
@@ -73,7 +73,7 @@ final class Reads {
     }
 
     /** Whether any read is unanswered. */
-    boolean underWay() {
+    boolean inFlight() {
         return !sent.isEmpty() || !waiting.isEmpty() || !inheriting.isEmpty();
     }
 
@@ -100,7 +100,7 @@ final class Reads {
         if (!read.placed() || read.waitsFor() > writes.committed()) {
             waiting.add(read);
         } else if (read.fetched()) {
-            if (promisesHold()) {
+            if (readLeasesValid()) {
                 read.finish();
             } else {
                 waiting.add(read);
@@ -122,32 +122,32 @@ final class Reads {
             return;
         }
         inheriting.remove(read);
-        Optional<Bequest> part = from.of(read.range());
+        Optional<InheritedRead> part = from.of(read.range());
         part.ifPresent(read::inherits);
         if (part.isEmpty() || !part.get().whole()) {
             send(read);
         }
-        part.filter(bequest -> !read.inheritsNot(bequest)) // else it waits for a mirror
-                .ifPresent(bequest -> {
+        part.filter(inherited -> !read.isSuperseded(inherited)) // else it waits for a mirror
+                .ifPresent(inherited -> {
                     inheriting.add(read);
-                    from.fetch(read, bequest, new Inherited(read, bequest));
+                    from.fetch(read, inherited, new OriginReply(read, inherited));
                 });
     }
 
     /** The answer of the origin. */
-    private final class Inherited implements Reply<Bequest> {
+    private final class OriginReply implements Reply<InheritedRead> {
 
         private final PendingRead read;
-        private final Bequest part;
+        private final InheritedRead part;
 
-        Inherited(PendingRead read, Bequest part) {
+        OriginReply(PendingRead read, InheritedRead part) {
             this.read = read;
             this.part = part;
         }
 
         @Override
-        public void done(Bequest arrived) {
-            if (over || read.inheritsNot(part)) {
+        public void done(InheritedRead arrived) {
+            if (over || read.isSuperseded(part)) {
                 return;
             }
             inheriting.remove(read);
@@ -158,7 +158,7 @@ final class Reads {
 
         @Override
         public void failed(ErrorCode code, String message) {
-            if (over || read.inheritsNot(part)) {
+            if (over || read.isSuperseded(part)) {
                 return;
             }
             inheriting.remove(read);
@@ -174,15 +174,15 @@ final class Reads {
 
     private void recall(PendingRead read) {
         if (sent.values().remove(read)) {
-            read.peer().readEnded();
+            read.session().readEnded();
         }
         read.unsent();
     }
 
-    boolean promisesHold() {
+    boolean readLeasesValid() {
         long now = state.now();
-        for (Peer peer : state.required()) {
-            if (!peer.promiseHolds(now)) {
+        for (MirrorSession session : state.required()) {
+            if (!session.readLeaseValid(now)) {
                 return false;
             }
         }
@@ -190,7 +190,7 @@ final class Reads {
     }
 
     private void send(PendingRead read) {
-        Optional<Peer> source = source(read);
+        Optional<MirrorSession> source = source(read);
         if (source.isEmpty()) {
             read.unsent();
             if (read.triedAll(state.row().inSync())) {
@@ -206,13 +206,13 @@ final class Reads {
             }
             return;
         }
-        Peer peer = source.get();
+        MirrorSession session = source.get();
         long id = state.nextRequest();
-        read.sentTo(peer, state.now());
-        peer.readSent();
+        read.sentTo(session, state.now());
+        session.readSent();
         sent.put(id, read);
         state.send(
-                peer,
+                session,
                 read.survey()
                         ? new MirrorRequest.Survey(id, read.range())
                         : new MirrorRequest.Read(id, read.range()));
@@ -222,16 +222,16 @@ final class Reads {
      * The local member, else the one with the fewest reads under way; none known to be bad, and one
      * whose disk takes too long for its reads only if there is no other.
      */
-    private Optional<Peer> source(PendingRead read) {
+    private Optional<MirrorSession> source(PendingRead read) {
         long now = state.now();
-        Peer best = null;
+        MirrorSession best = null;
         int cost = Integer.MAX_VALUE;
-        for (Peer peer : state.peers()) {
-            if (canSupply(peer, read)) {
-                int late = read.wasLateAt(peer) ? 2 : peer.dawdles(now, state.timing) ? 1 : 0;
-                int here = late * LATE + (peer.local() ? 0 : 1 + peer.reading());
+        for (MirrorSession session : state.sessions()) {
+            if (canSupply(session, read)) {
+                int late = read.wasLateAt(session) ? 2 : session.slowForReads(now, state.timing) ? 1 : 0;
+                int here = late * LATE + (session.local() ? 0 : 1 + session.reading());
                 if (here < cost) {
-                    best = peer;
+                    best = session;
                     cost = here;
                 }
             }
@@ -239,12 +239,12 @@ final class Reads {
         return Optional.ofNullable(best);
     }
 
-    private boolean canSupply(Peer peer, PendingRead read) {
-        return state.supplies(peer) && !read.avoids(peer.mirror());
+    private boolean canSupply(MirrorSession session, PendingRead read) {
+        return state.canServeReads(session) && !read.avoids(session.mirror());
     }
 
-    void received(Peer peer, MirrorReply.Blocks reply) {
-        PendingRead read = take(peer, reply.id());
+    void received(MirrorSession session, MirrorReply.Blocks reply) {
+        PendingRead read = take(session, reply.id());
         if (read == null) {
             return;
         }
@@ -254,13 +254,13 @@ final class Reads {
         } else {
             // Damaged on its way, not on its device: nothing to repair, but read it elsewhere.
             read.corruptAt(
-                    peer.mirror(), new MirrorReply.Corrupt(reply.id(), new long[0], new long[0]));
+                    session.mirror(), new MirrorReply.Corrupt(reply.id(), new long[0], new long[0]));
         }
         arrived(read);
     }
 
-    void received(Peer peer, MirrorReply.Kinds reply) {
-        PendingRead read = take(peer, reply.id());
+    void received(MirrorSession session, MirrorReply.Kinds reply) {
+        PendingRead read = take(session, reply.id());
         if (read != null) {
             read.fetched(reply.kinds());
             arrived(read);
@@ -274,22 +274,22 @@ final class Reads {
     }
 
     /** True if the reply was to a read of a client. */
-    boolean received(Peer peer, MirrorReply.Corrupt reply) {
-        PendingRead read = take(peer, reply.id());
+    boolean received(MirrorSession session, MirrorReply.Corrupt reply) {
+        PendingRead read = take(session, reply.id());
         if (read == null) {
             return false;
         }
-        read.corruptAt(peer.mirror(), reply);
+        read.corruptAt(session.mirror(), reply);
         read.waitsFor(writes.lastOverlap(read.range()));
         advance(read);
         return true;
     }
 
-    private @Nullable PendingRead take(Peer peer, long id) {
+    private @Nullable PendingRead take(MirrorSession session, long id) {
         PendingRead read = sent.remove(id);
         if (read != null) {
-            peer.readEnded();
-            if (!state.member(peer)) {
+            session.readEnded();
+            if (!state.member(session)) {
                 read.unsent();
                 advance(read);
                 return null;
@@ -305,11 +305,11 @@ final class Reads {
      */
     private void repair(PendingRead read) {
         read.eachRepair((mirror, block, seq, payload) -> {
-            Peer peer = state.peer(mirror);
-            if (peer != null
-                    && peer.ready()
+            MirrorSession session = state.session(mirror);
+            if (session != null
+                    && session.ready()
                     && inheritance.filter(from -> from.inherited(block)).isEmpty()) {
-                state.send(peer, new MirrorRequest.Repair(block, seq, payload));
+                state.send(session, new MirrorRequest.Repair(block, seq, payload));
                 state.port.noted(new Note.BlockRepaired(state.extent(), mirror, block));
             }
         });
@@ -319,14 +319,14 @@ final class Reads {
      * Blocks of a member that its scrub found bad: each is read elsewhere like a client's, which
      * repairs it. Those beyond the bound are found again.
      */
-    void mend(Peer peer, MirrorReply.Corrupt found) {
-        for (int i = 0; i < found.bad().length && mending.size() < MAX_MENDING; i++) {
+    void repairBlocks(MirrorSession session, MirrorReply.Corrupt found) {
+        for (int i = 0; i < found.bad().length && repairing.size() < MAX_REPAIRS; i++) {
             long block = found.bad()[i];
-            if (mending.add(block)) {
+            if (repairing.add(block)) {
                 PendingRead read =
-                        PendingRead.ofBlocks(new BlockRange(block, 1), new Mended(block));
+                        PendingRead.ofBlocks(new BlockRange(block, 1), new RepairReply(block));
                 read.corruptAt(
-                        peer.mirror(),
+                        session.mirror(),
                         new MirrorReply.Corrupt(
                                 found.id(), new long[] {block}, new long[] {found.seqs()[i]}));
                 submit(read);
@@ -335,28 +335,28 @@ final class Reads {
     }
 
     /** Nobody waits for the data; a block that is bad everywhere stays so, and is found again. */
-    private final class Mended implements Reply<Payload> {
+    private final class RepairReply implements Reply<Payload> {
 
         private final long block;
 
-        Mended(long block) {
+        RepairReply(long block) {
             this.block = block;
         }
 
         @Override
         public void done(Payload payload) {
-            mending.remove(block);
+            repairing.remove(block);
         }
 
         @Override
         public void failed(ErrorCode code, String message) {
-            mending.remove(block);
+            repairing.remove(block);
         }
     }
 
-    /** The session with {@code peer} is over: its reads go elsewhere. */
-    void lost(Peer peer) {
-        reissue(read -> read.sentTo(peer));
+    /** The session with {@code session} is over: its reads go elsewhere. */
+    void lost(MirrorSession session) {
+        reissue(read -> read.sentTo(session));
     }
 
     /**
@@ -366,7 +366,7 @@ final class Reads {
     void tick() {
         long now = state.now();
         long limit = state.timing.stallLimit();
-        reissue(read -> read.peer().silentFor(now) > limit && source(read).isPresent());
+        reissue(read -> read.session().silentFor(now) > limit && source(read).isPresent());
         reissue(read -> {
             long waited = now - read.sentAt();
             if (waited > state.timing.slowLimit()) {
@@ -375,7 +375,7 @@ final class Reads {
             boolean late = waited > state.timing.term() && hasOther(read);
             if (late) {
                 read.late();
-                read.peer().dawdled(now);
+                read.session().readTimedOut(now);
             }
             return late;
         });
@@ -383,8 +383,8 @@ final class Reads {
 
     /** Whether a member could supply it that was not asked for it in vain yet. */
     private boolean hasOther(PendingRead read) {
-        for (Peer peer : state.peers()) {
-            if (peer != read.peer() && !read.wasLateAt(peer) && canSupply(peer, read)) {
+        for (MirrorSession session : state.sessions()) {
+            if (session != read.session() && !read.wasLateAt(session) && canSupply(session, read)) {
                 return true;
             }
         }
@@ -402,7 +402,7 @@ final class Reads {
                     return moved;
                 });
         for (PendingRead read : again) {
-            read.peer().readEnded();
+            read.session().readEnded();
             read.unsent();
             advance(read);
         }

@@ -40,7 +40,7 @@ final class Resync {
 
     /** Blocks of a page that one member can give. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Part(Peer source, long[] mask) {
+    private record Part(MirrorSession source, long[] mask) {
 
         int blocks() {
             return BlockSet.indexes(mask).length;
@@ -76,19 +76,19 @@ final class Resync {
             return new Fetch(page, part, since, check, cuts, Optional.of(arrived));
         }
 
-        Peer source() {
+        MirrorSession source() {
             return part.source();
         }
     }
 
     /** A change that the target has not acknowledged when it was sent. */
-    private record UnderWay(long seq, long bytes, long since) {}
+    private record InFlightWrite(long seq, long bytes, long since) {}
 
     /** A target joins when it is at most this many changes behind; it then has to keep up. */
-    private static final int CLOSE_BEHIND = 64;
+    private static final int MAX_LAG_CHANGES = 64;
 
     /** Beyond this, what is on its way to the target takes too much memory, here and there. */
-    private static final long FAR_BEHIND_BYTES = 24L << 20;
+    private static final long MAX_LAG_BYTES = 24L << 20;
 
     private final ExtentState state;
     private final Writes writes;
@@ -96,7 +96,7 @@ final class Resync {
     private final Membership membership;
     private final CopyBudget budget;
     private final ResyncThrottle throttle;
-    private final Peer target;
+    private final MirrorSession target;
 
     /** It only goes forward; after a failure a new resync begins. */
     private Step step = Step.LISTING;
@@ -114,7 +114,7 @@ final class Resync {
     private long listOfCuts;
 
     /** How many of these are unanswered; copying begins at 0. */
-    private int listsToCome = 2;
+    private int pendingLists = 2;
 
     /** The extent's snapshots, in order, as far as they are known here. */
     private final List<Cut> cuts = new ArrayList<>();
@@ -132,19 +132,19 @@ final class Resync {
     private final Set<Long> copying = new HashSet<>();
 
     /** What members could not read lately, and are not asked for. */
-    private final Unreadable unreadable = new Unreadable();
+    private final UnreadableBlocks unreadable = new UnreadableBlocks();
 
     /** Stale blocks for which the target had no room; they are copied last. */
-    private final BlockSet putOff = new BlockSet();
+    private final BlockSet deferred = new BlockSet();
 
     /** Whether blocks are sent whatever room the target has told of. */
-    private boolean lastResort;
+    private boolean ignoreFreeSpace;
 
     /** Clients' writes on their way to the target, oldest first. */
-    private final ArrayDeque<UnderWay> underWay = new ArrayDeque<>();
+    private final ArrayDeque<InFlightWrite> writesInFlight = new ArrayDeque<>();
 
     /** The sum of their bytes. */
-    private long bytesUnderWay;
+    private long writeBytesInFlight;
 
     /** When the target was last seen to lag behind them; at first, when the resync began. */
     private long laggedAt;
@@ -165,7 +165,7 @@ final class Resync {
     private boolean ready;
 
     /** The member that lists what changed; null before {@link #begin}. */
-    private @Nullable Peer listSource;
+    private @Nullable MirrorSession listSource;
 
     Resync(
             ExtentState state,
@@ -174,7 +174,7 @@ final class Resync {
             Membership membership,
             CopyBudget budget,
             ResyncThrottle throttle,
-            Peer target) {
+            MirrorSession target) {
         this.state = state;
         this.writes = writes;
         this.flushes = flushes;
@@ -186,7 +186,7 @@ final class Resync {
         this.stale = new BlockSet(target.stale());
     }
 
-    Peer target() {
+    MirrorSession target() {
         return target;
     }
 
@@ -197,7 +197,7 @@ final class Resync {
 
     /** False if there is no member to list from now; try again later. */
     boolean begin() {
-        Optional<Peer> source = members().min(Comparator.comparing(peer -> !peer.local()));
+        Optional<MirrorSession> source = members().min(Comparator.comparing(session -> !session.local()));
         if (source.isEmpty()) {
             return false;
         }
@@ -206,13 +206,13 @@ final class Resync {
         listAtTarget = state.nextRequest();
         listAtSource = state.nextRequest();
         // What is not yet on every mirror, and what comes until the start, is stale too.
-        for (OpenWrite write : writes.open()) {
+        for (UncommittedWrite write : writes.open()) {
             stale.add(write.range());
         }
         state.send(target, new MirrorRequest.ListChanged(listAtTarget, shared));
         state.send(source.get(), new MirrorRequest.ListChanged(listAtSource, shared));
         if (state.snapshots()) {
-            listsToCome++;
+            pendingLists++;
             listOfCuts = state.nextRequest();
             state.send(source.get(), new MirrorRequest.ListCuts(listOfCuts));
         }
@@ -228,14 +228,14 @@ final class Resync {
         }
         BlockRange range = record.change().range();
         if (record.change() instanceof Change.Data && step != Step.LISTING) {
-            underWay.add(new UnderWay(record.position().seq(), range.bytes(), state.now()));
-            bytesUnderWay += range.bytes();
+            writesInFlight.add(new InFlightWrite(record.position().seq(), range.bytes(), state.now()));
+            writeBytesInFlight += range.bytes();
         }
         if (step == Step.LISTING) {
             stale.add(range);
         } else if (cuts.isEmpty()) {
             stale.remove(range); // the target received it on its stream
-            putOff.remove(range);
+            deferred.remove(range);
         } // else it lacks what snapshots need of these blocks (H26)
     }
 
@@ -280,7 +280,7 @@ final class Resync {
     }
 
     private void listed() {
-        if (--listsToCome > 0) {
+        if (--pendingLists > 0) {
             return;
         }
         step = Step.COPYING;
@@ -307,17 +307,17 @@ final class Resync {
         switch (step) {
             case LISTING, PROPOSED -> {}
             case COPYING -> {
-                copyOn();
+                copyPages();
                 joinIfDone();
             }
             case JOINING -> proposeIfReady();
         }
     }
 
-    private void copyOn() {
+    private void copyPages() {
         long now = state.now();
-        boolean nothingLeft = stale.isEmpty() && putOff.isEmpty();
-        if (nothingLeft || outdated || outOfRoom() || !mayBegin(now) || !budget.any(now)) {
+        boolean nothingLeft = stale.isEmpty() && deferred.isEmpty();
+        if (nothingLeft || outdated || outOfSpace() || !mayBegin(now) || !budget.any(now)) {
             return; // asked at every answer of a mirror: the pages are not looked at in vain
         }
         for (int page : stale.pages()) {
@@ -335,19 +335,19 @@ final class Resync {
                 return;
             }
         }
-        if (underWay() == 0 && !putOff.isEmpty()) {
-            lastResort = true; // what gives room back was copied: the target has the last word
-            stale.addAll(putOff);
-            putOff.clear();
-            copyOn();
+        if (copiesInFlight() == 0 && !deferred.isEmpty()) {
+            ignoreFreeSpace = true; // what gives room back was copied: the target has the last word
+            stale.addAll(deferred);
+            deferred.clear();
+            copyPages();
         }
     }
 
     private boolean mayBegin(long now) {
-        return throttle.mayBegin(underWay(), now) && budget.mayBegin(underWay());
+        return throttle.mayBegin(copiesInFlight(), now) && budget.mayBegin(copiesInFlight());
     }
 
-    private int underWay() {
+    private int copiesInFlight() {
         return locked.size() + copying.size();
     }
 
@@ -374,11 +374,11 @@ final class Resync {
     private Optional<Part> part(int page) {
         int blocks = Math.min(throttle.blocks(state.now()), budget.blocks());
         return members()
-                .map(peer ->
+                .map(session ->
                         new Part(
-                                peer,
+                                session,
                                 unreadable.without(
-                                        peer.mirror(), page, stale.mask(page), state.now())))
+                                        session.mirror(), page, stale.mask(page), state.now())))
                 .filter(part -> part.blocks() > 0)
                 .min(
                         Comparator.comparingInt((Part part) -> -part.blocks())
@@ -386,10 +386,10 @@ final class Resync {
                 .map(part -> part.first(blocks));
     }
 
-    private Stream<Peer> members() {
-        return state.peers().stream()
-                .filter(peer ->
-                        peer != target && peer.ready() && state.member(peer) && !peer.suspect());
+    private Stream<MirrorSession> members() {
+        return state.sessions().stream()
+                .filter(session ->
+                        session != target && session.ready() && state.member(session) && !session.suspect());
     }
 
     void received(MirrorReply.Image reply) {
@@ -401,8 +401,8 @@ final class Resync {
             fetching.put(reply.id(), fetch.with(reply.image()));
             return;
         }
-        if (!lastResort && !SpaceCheck.fits(target, reply.image().data().bytes().length)) {
-            putOff(reply.image());
+        if (!ignoreFreeSpace && !SpaceCheck.fits(target, reply.image().data().bytes().length)) {
+            defer(reply.image());
             return;
         }
         long id = state.nextRequest();
@@ -414,20 +414,20 @@ final class Resync {
                         state.extent(),
                         target.mirror(),
                         reply.image().indexes().length,
-                        stale.size() + putOff.size()));
+                        stale.size() + deferred.size()));
         unlock(fetch.page());
     }
 
     /** There is no room for these blocks: first what takes none, it may give some back. */
-    private void putOff(PageImage image) {
+    private void defer(PageImage image) {
         stale.removePage(image.page(), image.dataMask());
-        putOff.addPage(image.page(), image.dataMask());
+        deferred.addPage(image.page(), image.dataMask());
         unlock(image.page());
         ended();
     }
 
     private void ended() {
-        if (underWay() == 0) {
+        if (copiesInFlight() == 0) {
             throttle.ended(state.now());
         }
         advance();
@@ -442,7 +442,7 @@ final class Resync {
         int page = fetch.page();
         unreadable.addBlocks(fetch.source().mirror(), page, reply.bad(), state.now());
         for (long block : reply.bad()) {
-            if (members().allMatch(peer -> unreadable.contains(peer.mirror(), page, block))
+            if (members().allMatch(session -> unreadable.contains(session.mirror(), page, block))
                     && unreadable.report(block)) {
                 state.port.noted(new Note.BlockUnreadable(state.extent(), block));
             }
@@ -464,12 +464,12 @@ final class Resync {
 
     private void joinIfDone() {
         if (!stale.isEmpty()
-                || !putOff.isEmpty()
-                || outOfRoom()
+                || !deferred.isEmpty()
+                || outOfSpace()
                 || !copying.isEmpty()
                 || !locked.isEmpty()
                 || writes.committed() < startSeq // it could not give them to a member (H24)
-                || writes.lastSeq() - target.acked() > CLOSE_BEHIND
+                || writes.lastSeq() - target.acked() > MAX_LAG_CHANGES
                 || !membership.mayJoin(target, laggedAt)) {
             return;
         }
@@ -480,7 +480,7 @@ final class Resync {
         step = Step.JOINING;
         // From here on nothing is acknowledged or flushed without it: what its own flush below does
         // not cover, a flush of a client does (H7).
-        state.joins(target);
+        state.startJoining(target);
         flushes.resend(target);
         joinRequest = state.nextRequest();
         state.send(target, new MirrorRequest.JoinReady(joinRequest, writes.lastSeq()));
@@ -505,7 +505,7 @@ final class Resync {
     }
 
     /** Whether a change was kept from the target because its device is full: it has a gap. */
-    boolean outOfRoom() {
+    boolean outOfSpace() {
         return step == Step.COPYING && !writes.receives(target);
     }
 
@@ -518,7 +518,7 @@ final class Resync {
         return switch (step) {
             case PROPOSED -> false;
             case LISTING -> state.detector.silent(target);
-            case COPYING -> state.detector.silent(target) || bytesBehind(now) > FAR_BEHIND_BYTES;
+            case COPYING -> state.detector.silent(target) || bytesBehind(now) > MAX_LAG_BYTES;
             case JOINING -> {
                 long then = state.detector.slowSince();
                 yield state.detector.silent(target)
@@ -529,13 +529,13 @@ final class Resync {
     }
 
     private long bytesBehind(long now) {
-        while (!underWay.isEmpty() && underWay.peek().seq() <= target.acked()) {
-            bytesUnderWay -= underWay.remove().bytes();
+        while (!writesInFlight.isEmpty() && writesInFlight.peek().seq() <= target.acked()) {
+            writeBytesInFlight -= writesInFlight.remove().bytes();
         }
-        if (!underWay.isEmpty() && now - underWay.peek().since() > state.timing.slowLimit() / 10) {
+        if (!writesInFlight.isEmpty() && now - writesInFlight.peek().since() > state.timing.slowLimit() / 10) {
             laggedAt = now;
         }
-        return bytesUnderWay;
+        return writeBytesInFlight;
     }
 
     void received(MirrorReply.Ready reply) {
@@ -547,7 +547,7 @@ final class Resync {
     }
 
     private void proposeIfReady() {
-        if (ready && target.promiseHolds(state.now()) && !membership.busy()) {
+        if (ready && target.readLeaseValid(state.now()) && !membership.busy()) {
             step = Step.PROPOSED;
             membership.add(target);
         }
@@ -559,15 +559,15 @@ final class Resync {
     }
 
     /** A session on which this resync's requests depend is over. */
-    boolean dependsOn(Peer peer) {
-        return peer == target || (step == Step.LISTING && peer == listSource);
+    boolean dependsOn(MirrorSession session) {
+        return session == target || (step == Step.LISTING && session == listSource);
     }
 
     /**
      * Clients' writes wait for the lock of a page, so no lock is held while a member's disk hangs:
      * what it does not give in time counts as unreadable there for a while.
      */
-    void giveUpLateFetches() {
+    void timeOutFetches() {
         long now = state.now();
         for (Map.Entry<Long, Fetch> entry : List.copyOf(fetching.entrySet())) {
             Fetch fetch = entry.getValue();
@@ -580,7 +580,7 @@ final class Resync {
     }
 
     /** A member went away: what it was to read is fetched from another. */
-    void sourceLost(Peer source) {
+    void sourceLost(MirrorSession source) {
         for (Map.Entry<Long, Fetch> entry : List.copyOf(fetching.entrySet())) {
             if (entry.getValue().source() == source) {
                 fetching.remove(entry.getKey());
@@ -591,10 +591,10 @@ final class Resync {
 
     /** Gives up; the target keeps what was copied and what is noted as stale. */
     void abandon() {
-        over();
+        releaseBudget();
         writes.stopSending(target);
         if (step == Step.JOINING) {
-            state.joinsNot(target);
+            state.stopJoining(target);
         }
         fetching.clear();
         for (int page : List.copyOf(locked)) {
@@ -603,7 +603,7 @@ final class Resync {
     }
 
     /** Nothing more is copied. */
-    void over() {
+    void releaseBudget() {
         budget.ends();
     }
 }

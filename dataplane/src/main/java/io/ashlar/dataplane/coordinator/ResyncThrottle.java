@@ -7,16 +7,16 @@ package io.ashlar.dataplane.coordinator;
  */
 public final class ResyncThrottle {
 
-    private static final long CALM_NANOS = 50_000_000;
-    private static final int BLOCKS_IN_COMPANY = 16;
-    private static final int BLOCKS_ALONE = 256;
-    private static final int COPIES_ALONE = 4;
+    private static final long IDLE_NANOS = 50_000_000;
+    private static final int BLOCKS_WHEN_BUSY = 16;
+    private static final int BLOCKS_WHEN_IDLE = 256;
+    private static final int COPIES_WHEN_IDLE = 4;
 
     private boolean asked;
     private long askedAt;
     private boolean begun;
     private long begunAt;
-    private long restUntil;
+    private long delayUntil;
 
     /** A client asked for something. */
     public void asked(long now) {
@@ -24,31 +24,31 @@ public final class ResyncThrottle {
         askedAt = now;
     }
 
-    private boolean inCompany(long now) {
-        return asked && now - askedAt < CALM_NANOS;
+    private boolean clientsActive(long now) {
+        return asked && now - askedAt < IDLE_NANOS;
     }
 
     /** Whether a copy may begin beside those that are under way. */
-    public boolean mayBegin(int underWay, long now) {
-        return inCompany(now)
-                ? underWay == 0 && (!begun || now - restUntil >= 0)
-                : underWay < COPIES_ALONE;
+    public boolean mayBegin(int inFlight, long now) {
+        return clientsActive(now)
+                ? inFlight == 0 && (!begun || now - delayUntil >= 0)
+                : inFlight < COPIES_WHEN_IDLE;
     }
 
     /** How many blocks it may have. */
     public int blocks(long now) {
-        return inCompany(now) ? BLOCKS_IN_COMPANY : BLOCKS_ALONE;
+        return clientsActive(now) ? BLOCKS_WHEN_BUSY : BLOCKS_WHEN_IDLE;
     }
 
     /** A copy begins. */
     public void begins(long now) {
         begun = true;
         begunAt = now;
-        restUntil = now;
+        delayUntil = now;
     }
 
     /** The last copy that was under way has ended. */
     public void ended(long now) {
-        restUntil = now + (now - begunAt);
+        delayUntil = now + (now - begunAt);
     }
 }

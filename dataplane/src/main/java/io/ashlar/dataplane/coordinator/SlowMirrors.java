@@ -11,15 +11,15 @@ import java.time.Duration;
  */
 final class SlowMirrors {
 
-    static final long FIRST_REST = Duration.ofSeconds(4).toNanos();
+    static final long INITIAL_BACKOFF = Duration.ofSeconds(4).toNanos();
 
-    static final long LONGEST_REST = Duration.ofMinutes(5).toNanos();
+    static final long MAX_BACKOFF = Duration.ofMinutes(5).toNanos();
 
     private final MirrorBackoff backoff =
-            new MirrorBackoff(Duration.ofNanos(FIRST_REST), Duration.ofNanos(LONGEST_REST));
+            new MirrorBackoff(Duration.ofNanos(INITIAL_BACKOFF), Duration.ofNanos(MAX_BACKOFF));
 
     /** It is being taken out of the set because it is slow. */
-    void struck(MirrorId mirror, long now) {
+    void removed(MirrorId mirror, long now) {
         backoff.begin(mirror, now);
     }
 
@@ -29,6 +29,6 @@ final class SlowMirrors {
      * @param laggedAt when it was last behind by more than it may
      */
     boolean mayJoin(MirrorId mirror, long laggedAt, long now) {
-        return !backoff.any(mirror) || (backoff.over(mirror, now) && now - laggedAt >= FIRST_REST);
+        return !backoff.any(mirror) || (backoff.over(mirror, now) && now - laggedAt >= INITIAL_BACKOFF);
     }
 }

@@ -18,12 +18,12 @@ public record SnapshotAccess(BlockSource blocks, BlockCipher cipher) {
                 first,
                 count,
                 Reply.then(
-                        kept -> reply.done(ByteAccess.cut(cipher.open(first, kept), from, length)),
+                        kept -> reply.done(ByteAccess.slice(cipher.open(first, kept), from, length)),
                         reply));
     }
 
     /** Which runs of a range hold data, from its start, perhaps not to its end. */
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
-        AllocationSurvey.begin(blocks::survey, offset, length, reply);
+        BlockStatusScan.begin(blocks::survey, offset, length, reply);
     }
 }

@@ -33,25 +33,25 @@ final class SnapshotCosts {
     /** Whether all required mirrors have said it a moment ago; those that have not are asked. */
     boolean known() {
         boolean all = true;
-        for (Peer peer : state.required()) {
-            Answer answer = answers.get(peer.mirror());
+        for (MirrorSession session : state.required()) {
+            Answer answer = answers.get(session.mirror());
             boolean fresh =
                     answer != null
-                            && answer.conn == peer.conn()
+                            && answer.conn == session.conn()
                             && state.now() - answer.askedAt < FRESH;
-            if (!fresh && peer.ready()) {
+            if (!fresh && session.ready()) {
                 long id = state.nextRequest();
-                answers.put(peer.mirror(), new Answer(peer.conn(), id, state.now(), UNKNOWN));
-                state.send(peer, new MirrorRequest.ListCuts(id));
+                answers.put(session.mirror(), new Answer(session.conn(), id, state.now(), UNKNOWN));
+                state.send(session, new MirrorRequest.ListCuts(id));
             }
             all &= fresh && answer != null && answer.bytes != UNKNOWN;
         }
         return all;
     }
 
-    void received(Peer peer, MirrorReply.Cuts reply) {
+    void received(MirrorSession session, MirrorReply.Cuts reply) {
         answers.computeIfPresent(
-                peer.mirror(),
+                session.mirror(),
                 (_, asked) ->
                         asked.id == reply.id()
                                 ? new Answer(asked.conn, asked.id, asked.askedAt, reply.nextBytes())
@@ -68,15 +68,15 @@ final class SnapshotCosts {
     static boolean fit(Collection<SnapshotCosts> extents, int together) {
         Map<DeviceId, Long> left = new HashMap<>();
         for (SnapshotCosts extent : extents) {
-            for (Peer peer : extent.state.required()) {
-                left.merge(peer.device(), peer.roomBytes(), Math::min);
+            for (MirrorSession session : extent.state.required()) {
+                left.merge(session.device(), session.freeBytes(), Math::min);
             }
         }
         for (SnapshotCosts extent : extents) {
-            for (Peer peer : extent.state.required()) {
-                Answer answer = extent.answers.get(peer.mirror());
-                long takes = peer.onItsWay() + (answer == null ? 0 : together * answer.bytes);
-                left.merge(peer.device(), -takes, Long::sum);
+            for (MirrorSession session : extent.state.required()) {
+                Answer answer = extent.answers.get(session.mirror());
+                long takes = session.bytesInFlight() + (answer == null ? 0 : together * answer.bytes);
+                left.merge(session.device(), -takes, Long::sum);
             }
         }
         return left.values().stream().allMatch(bytes -> bytes >= 0);

@@ -60,18 +60,18 @@ public final class SnapshotReader implements BlockSource {
     }
 
     /** A mirror that has not answered for so long is not waited for alone. */
-    private static final long LATE = Duration.ofSeconds(1).toNanos();
+    private static final long RETRY_AFTER = Duration.ofSeconds(1).toNanos();
 
     /** What no mirror gives is asked for again and again for so long. */
-    private static final long PATIENCE = Duration.ofSeconds(20).toNanos();
+    private static final long TIMEOUT = Duration.ofSeconds(20).toNanos();
 
     private final SnapshotRow snapshot;
     private final ServerId self;
     private final long number;
     private final Layout layout;
     private final Port port;
-    private final Map<Long, Question> asked = new HashMap<>();
-    private List<Question> waiting = new ArrayList<>();
+    private final Map<Long, Query> asked = new HashMap<>();
+    private List<Query> waiting = new ArrayList<>();
     private VolumeView view;
     private boolean gone;
     private long nextId = 1;
@@ -80,7 +80,7 @@ public final class SnapshotReader implements BlockSource {
      * What one mirror is asked for: blocks of one extent, or of which kind they are, or which of
      * them changed after a seq.
      */
-    private static final class Question {
+    private static final class Query {
 
         private final int extent;
         private final BlockRange range;
@@ -97,7 +97,7 @@ public final class SnapshotReader implements BlockSource {
         private long sentAt;
         private @Nullable MirrorId at;
 
-        Question(
+        Query(
                 Layout.Piece piece,
                 @Nullable Reply<Payload> blocks,
                 @Nullable Reply<byte[]> kinds,
@@ -140,17 +140,17 @@ public final class SnapshotReader implements BlockSource {
 
     @Override
     public void read(long first, int count, Reply<Payload> reply) {
-        int there = there(first, count);
-        if (there == 0) {
+        int withinSnapshot = withinSnapshot(first, count);
+        if (withinSnapshot == 0) {
             reply.done(Payload.zeros(count));
             return;
         }
-        Gathering.blocks(
-                layout.cut(first, there, Blocks.PER_PAGE),
-                there,
+        ScatterGather.blocks(
+                layout.split(first, withinSnapshot, Blocks.PER_PAGE),
+                withinSnapshot,
                 (piece, part) ->
-                        ask(new Question(piece, part, null, OptionalLong.empty(), port.now())),
-                there == count
+                        ask(new Query(piece, part, null, OptionalLong.empty(), port.now())),
+                withinSnapshot == count
                         ? reply
                         : Reply.then(found -> reply.done(found.extended(count)), reply));
     }
@@ -173,7 +173,7 @@ public final class SnapshotReader implements BlockSource {
             long length,
             Reply<List<Allocation>> reply) {
         ChangedSince changed = new ChangedSince(view, snapshot, since);
-        AllocationSurvey.beginWide(
+        BlockStatusScan.beginWide(
                 (first, count, kinds) ->
                         survey(
                                 first,
@@ -203,64 +203,64 @@ public final class SnapshotReader implements BlockSource {
     }
 
     private void kinds(Layout.Piece piece, OptionalLong after, Reply<byte[]> reply) {
-        ask(new Question(piece, null, reply, after, port.now()));
+        ask(new Query(piece, null, reply, after, port.now()));
     }
 
-    private void survey(long first, int count, Gathering.Part<byte[]> asking, Reply<byte[]> reply) {
-        int there = there(first, count);
-        if (there == 0) {
+    private void survey(long first, int count, ScatterGather.Part<byte[]> asking, Reply<byte[]> reply) {
+        int withinSnapshot = withinSnapshot(first, count);
+        if (withinSnapshot == 0) {
             reply.done(new byte[count]);
             return;
         }
-        Gathering.kinds(
-                layout.cut(first, there, AllocationSurvey.MOST_BLOCKS),
-                there,
+        ScatterGather.kinds(
+                layout.split(first, withinSnapshot, BlockStatusScan.MAX_BLOCKS),
+                withinSnapshot,
                 asking,
                 Reply.then(found -> reply.done(Arrays.copyOf(found, count)), reply));
     }
 
     /** How many of some blocks are within the snapshot. */
-    private int there(long first, int count) {
+    private int withinSnapshot(long first, int count) {
         return Math.clamp(Blocks.covering(snapshot.sizeBytes()) - first, 0, count);
     }
 
-    private void ask(Question question) {
-        if (question.over) {
+    private void ask(Query query) {
+        if (query.over) {
             return;
         }
-        ExtentRow extent = view.extents().get(question.extent);
-        if (question.bad.containsAll(extent.mirrors())) {
-            if (question.kinds != null && snapshot.origin().isEmpty()) {
-                byte[] data = new byte[question.range.count()];
+        ExtentRow extent = view.extents().get(query.extent);
+        if (query.bad.containsAll(extent.mirrors())) {
+            if (query.kinds != null && snapshot.origin().isEmpty()) {
+                byte[] data = new byte[query.range.count()];
                 Arrays.fill(data, PageImage.DATA);
-                end(question);
-                question.kinds.done(data); // reads say what is lost
+                end(query);
+                query.kinds.done(data); // reads say what is lost
                 return;
             }
-            fail(question, ErrorCode.CORRUPT, "snapshot " + name() + ": " + question.why);
+            fail(query, ErrorCode.CORRUPT, "snapshot " + name() + ": " + query.why);
             return;
         }
         Optional<LocationRow> source =
                 extent.mirrors().stream()
                         .map(mirror -> Objects.requireNonNull(view.locations().get(mirror)))
-                        .filter(at -> !question.tried.contains(at.mirror()))
+                        .filter(at -> !query.tried.contains(at.mirror()))
                         .filter(at -> port.linked(at.server()))
                         .min(
                                 Comparator.comparing((LocationRow at) ->
                                                 !extent.inSync().contains(at.mirror()))
                                         .thenComparing(at -> !at.server().equals(self)));
         if (source.isEmpty()) {
-            waiting.add(question);
+            waiting.add(query);
             return;
         }
         long id = nextId++;
-        question.at = source.get().mirror();
-        question.last = id;
-        question.sentAt = port.now();
-        question.tried.add(source.get().mirror());
-        question.lacking.remove(source.get().mirror());
-        asked.put(id, question);
-        MirrorRequest request = question.request(id, cut(question.extent));
+        query.at = source.get().mirror();
+        query.last = id;
+        query.sentAt = port.now();
+        query.tried.add(source.get().mirror());
+        query.lacking.remove(source.get().mirror());
+        asked.put(id, query);
+        MirrorRequest request = query.request(id, cut(query.extent));
         port.send(source.get().server(), new ToMirror(source.get().mirror(), 0, number, request));
     }
 
@@ -277,15 +277,15 @@ public final class SnapshotReader implements BlockSource {
                     absent(message.mirror(), id, ErrorCode.IO, "what arrived is damaged");
                     return;
                 }
-                Question question = answered(id);
-                if (question != null && question.blocks != null) {
-                    question.blocks.done(payload);
+                Query query = answered(id);
+                if (query != null && query.blocks != null) {
+                    query.blocks.done(payload);
                 }
             }
             case MirrorReply.Kinds(long id, byte[] kinds) -> {
-                Question question = answered(id);
-                if (question != null && question.kinds != null) {
-                    question.kinds.done(kinds);
+                Query query = answered(id);
+                if (query != null && query.kinds != null) {
+                    query.kinds.done(kinds);
                 }
             }
             case MirrorReply.Absent(long id, ErrorCode code, String why) ->
@@ -296,52 +296,52 @@ public final class SnapshotReader implements BlockSource {
     }
 
     private void absent(MirrorId mirror, long id, ErrorCode code, String why) {
-        Question question = asked.remove(id);
-        if (question == null) {
+        Query query = asked.remove(id);
+        if (query == null) {
             return;
         }
-        question.why = why;
+        query.why = why;
         if (code == ErrorCode.CORRUPT) {
-            question.bad.add(mirror);
+            query.bad.add(mirror);
         } else if (code == ErrorCode.NOT_FOUND) {
-            question.lacking.add(mirror);
+            query.lacking.add(mirror);
         }
-        if (question.last == id) {
-            ask(question);
+        if (query.last == id) {
+            ask(query);
         }
     }
 
     /** Whoever answers first: others that were asked, too, are not waited for any more. */
-    private @Nullable Question answered(long id) {
-        Question question = asked.get(id);
-        if (question != null) {
-            end(question);
+    private @Nullable Query answered(long id) {
+        Query query = asked.get(id);
+        if (query != null) {
+            end(query);
         }
-        return question;
+        return query;
     }
 
-    private void fail(Question question, ErrorCode code, String message) {
-        if (question.over) {
+    private void fail(Query query, ErrorCode code, String message) {
+        if (query.over) {
             return;
         }
-        end(question);
-        if (question.blocks != null) {
-            question.blocks.failed(code, message);
-        } else if (question.kinds != null) {
-            question.kinds.failed(code, message);
+        end(query);
+        if (query.blocks != null) {
+            query.blocks.failed(code, message);
+        } else if (query.kinds != null) {
+            query.kinds.failed(code, message);
         }
     }
 
     /** Precedes every reply: what a mirror still sends for this request is discarded. */
-    private void end(Question question) {
-        question.over = true;
-        asked.values().removeIf(other -> other == question);
-        waiting.remove(question);
+    private void end(Query query) {
+        query.over = true;
+        asked.values().removeIf(other -> other == query);
+        waiting.remove(query);
     }
 
     /** The mirror is not there at all: all that it was asked for is asked of others. */
     private void elsewhere(MirrorId mirror, String why) {
-        for (Map.Entry<Long, Question> entry : List.copyOf(asked.entrySet())) {
+        for (Map.Entry<Long, Query> entry : List.copyOf(asked.entrySet())) {
             if (mirror.equals(entry.getValue().at) && entry.getValue().last == entry.getKey()) {
                 asked.remove(entry.getKey());
                 entry.getValue().why = why;
@@ -357,14 +357,14 @@ public final class SnapshotReader implements BlockSource {
                     .filter(at -> at.server().equals(server))
                     .forEach(at -> elsewhere(at.mirror(), "the link to " + server + " is down"));
         }
-        goOn();
+        proceed();
     }
 
     /** The volume's rows as they are now; empty if there is no such volume any more. */
     public void view(Optional<VolumeView> now) {
         gone = now.filter(v -> v.snapshots().stream().anyMatch(snapshot::sameAs)).isEmpty();
         now.ifPresent(v -> view = v);
-        goOn();
+        proceed();
     }
 
     /** Whether the snapshot was deleted. */
@@ -375,36 +375,36 @@ public final class SnapshotReader implements BlockSource {
     /** Time has passed; to be called every 100 ms or so. */
     public void tick() {
         long now = port.now();
-        for (Map.Entry<Long, Question> entry : List.copyOf(asked.entrySet())) {
-            Question question = entry.getValue();
-            if (question.last == entry.getKey() && now - question.sentAt > LATE) {
-                question.last = 0; // it may answer yet
-                question.why = "mirror " + question.at + " does not answer";
-                ask(question);
+        for (Map.Entry<Long, Query> entry : List.copyOf(asked.entrySet())) {
+            Query query = entry.getValue();
+            if (query.last == entry.getKey() && now - query.sentAt > RETRY_AFTER) {
+                query.last = 0; // it may answer yet
+                query.why = "mirror " + query.at + " does not answer";
+                ask(query);
             }
         }
         if (!waiting.isEmpty()) {
             port.refresh();
-            waiting.forEach(question -> question.tried.clear());
-            goOn();
+            waiting.forEach(query -> query.tried.clear());
+            proceed();
         }
     }
 
-    private void goOn() {
-        List<Question> again = waiting;
+    private void proceed() {
+        List<Query> again = waiting;
         waiting = new ArrayList<>();
-        for (Question question : again) {
+        for (Query query : again) {
             if (gone) {
-                fail(question, ErrorCode.NOT_FOUND, "snapshot " + name() + " was deleted");
-            } else if (port.now() - question.since > PATIENCE) {
+                fail(query, ErrorCode.NOT_FOUND, "snapshot " + name() + " was deleted");
+            } else if (port.now() - query.since > TIMEOUT) {
                 boolean lost =
-                        question.lacking.containsAll(view.extents().get(question.extent).mirrors());
+                        query.lacking.containsAll(view.extents().get(query.extent).mirrors());
                 fail(
-                        question,
+                        query,
                         lost ? ErrorCode.CORRUPT : ErrorCode.UNAVAILABLE,
-                        "snapshot " + name() + " cannot be read: " + question.why);
+                        "snapshot " + name() + " cannot be read: " + query.why);
             } else {
-                ask(question);
+                ask(query);
             }
         }
     }

@@ -17,27 +17,27 @@ final class SpaceCheck {
     /** What may become of a change. */
     enum Verdict {
         /** It may go. */
-        THERE,
+        FITS,
         /** It is known with the mirror's next answer. */
-        NOT_YET,
+        UNKNOWN,
         /** There is none. */
-        NONE
+        FULL
     }
 
     /** Appends need room for their headers and maps too: asked of a device per change. */
     private static final long OVERHEAD_BYTES = 4096;
 
     /** More than all that clients can have on its way to a mirror: there nobody counts. */
-    private static final long PLENTY_BYTES = 1L << 30;
+    private static final long LOW_SPACE_BYTES = 1L << 30;
 
     /** A change goes beside others only if all of them take no more than this part of the room. */
-    private static final int PART = 16;
+    private static final int IN_FLIGHT_DIVISOR = 16;
 
     private SpaceCheck() {}
 
     /** Whether a mirror that nobody has to wait for can take a change too. */
-    static boolean fits(Peer target, long cost) {
-        return cost == 0 || !scarce(target) || target.onItsWay() + cost <= target.roomBytes();
+    static boolean fits(MirrorSession target, long cost) {
+        return cost == 0 || !lowOnSpace(target) || target.bytesInFlight() + cost <= target.freeBytes();
     }
 
     /** What a change takes of a device. */
@@ -49,32 +49,32 @@ final class SpaceCheck {
     }
 
     /** Whether it matters what is on its way to this mirror. */
-    static boolean scarce(Peer peer) {
-        return peer.roomBytes() < PLENTY_BYTES;
+    static boolean lowOnSpace(MirrorSession session) {
+        return session.freeBytes() < LOW_SPACE_BYTES;
     }
 
     /** For a change that must reach all of {@code mirrors}. */
-    static Verdict verdict(Collection<Peer> mirrors, long cost) {
-        Verdict worst = Verdict.THERE;
-        for (Peer peer : mirrors) {
-            Verdict here = verdict(peer, cost);
+    static Verdict verdict(Collection<MirrorSession> mirrors, long cost) {
+        Verdict worst = Verdict.FITS;
+        for (MirrorSession session : mirrors) {
+            Verdict here = verdict(session, cost);
             worst = here.compareTo(worst) > 0 ? here : worst;
         }
         return worst;
     }
 
     /** For a change that must reach this mirror. */
-    static Verdict verdict(Peer peer, long cost) {
-        if (cost > 0 && peer.roomOutdated()) {
-            return Verdict.NOT_YET;
+    static Verdict verdict(MirrorSession session, long cost) {
+        if (cost > 0 && session.freeSpaceOutdated()) {
+            return Verdict.UNKNOWN;
         }
-        if (cost == 0 || !scarce(peer)) {
-            return Verdict.THERE;
+        if (cost == 0 || !lowOnSpace(session)) {
+            return Verdict.FITS;
         }
-        long before = peer.onItsWay();
+        long before = session.bytesInFlight();
         if (before == 0) {
-            return cost <= peer.roomBytes() ? Verdict.THERE : Verdict.NONE;
+            return cost <= session.freeBytes() ? Verdict.FITS : Verdict.FULL;
         }
-        return before + cost <= peer.roomBytes() / PART ? Verdict.THERE : Verdict.NOT_YET;
+        return before + cost <= session.freeBytes() / IN_FLIGHT_DIVISOR ? Verdict.FITS : Verdict.UNKNOWN;
     }
 }

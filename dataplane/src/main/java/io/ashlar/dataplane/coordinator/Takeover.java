@@ -26,7 +26,7 @@ import java.util.Set;
  * was decided: one that answered the fence may have gone for good while others were waited for.
  *
  * <p>After an operator's override (P6) the set is who goes on, whatever others hold: between 3 and
- * 4 it is made whole ({@link Adoption}), and promises that those who count no longer may have given
+ * 4 it is made whole ({@link ForcedPromotion}), and promises that those who count no longer may have given
  * to an earlier coordinator run out.
  */
 final class Takeover {
@@ -34,7 +34,7 @@ final class Takeover {
     private enum Phase {
         FENCING,
         ROLLING,
-        ADOPTING,
+        PROMOTING,
         ACTIVATING
     }
 
@@ -45,7 +45,7 @@ final class Takeover {
     private final long startedAt;
 
     /** Who goes on; chosen anew after a session broke. */
-    private List<Peer> keep = List.of();
+    private List<MirrorSession> keep = List.of();
 
     /** The furthest position among them. */
     private Position end = Position.START;
@@ -54,13 +54,13 @@ final class Takeover {
     private boolean lossy;
 
     /** One for each kept mirror, after an override. */
-    private List<Adoption> adoptions = List.of();
+    private List<ForcedPromotion> promotions = List.of();
 
     /** The id of the last {@code ReadTail}. */
     private long tailRequest;
 
     /** Who has yet to answer it. */
-    private Optional<Peer> tailSource = Optional.empty();
+    private Optional<MirrorSession> tailSource = Optional.empty();
 
     /** The last seq of the tail that was passed on. */
     private long tailSentTo;
@@ -68,7 +68,7 @@ final class Takeover {
     /**
      * Who lacks what every in-sync mirror had acknowledged: it has lost that, and does not know.
      */
-    private final Set<MirrorId> forgetful = new HashSet<>();
+    private final Set<MirrorId> lostWrites = new HashSet<>();
 
     /** When {@link #keep} was chosen: only later answers count (H22). */
     private long decidedAt;
@@ -96,12 +96,12 @@ final class Takeover {
 
     /** Sends what can be sent, decides what can be decided. */
     void advance() {
-        for (Peer peer : state.peers()) {
+        for (MirrorSession session : state.sessions()) {
             boolean retry =
-                    peer.state() == Peer.State.FAILED
-                            && peer.inStateFor(state.now()) > state.timing.term();
-            if (state.member(peer) && peer.linkUp() && (peer.state() == Peer.State.NONE || retry)) {
-                state.fence(peer);
+                    session.state() == MirrorSession.State.FAILED
+                            && session.inStateFor(state.now()) > state.timing.term();
+            if (state.member(session) && session.linkUp() && (session.state() == MirrorSession.State.NONE || retry)) {
+                state.fence(session);
             }
         }
         switch (phase) {
@@ -109,9 +109,9 @@ final class Takeover {
             case ROLLING -> {
                 finishRolling();
                 fenceSilentAgain();
-                leaveHungBehind();
+                excludeHungMirror();
             }
-            case ADOPTING -> finishAdopting();
+            case PROMOTING -> finishPromotion();
             case ACTIVATING -> {}
         }
     }
@@ -121,35 +121,35 @@ final class Takeover {
      * its last position is no longer so once it was sent tail records. A proposal cannot be taken
      * back.
      */
-    void broken(Peer peer) {
-        boolean underWay = phase == Phase.ROLLING || phase == Phase.ADOPTING;
-        if (underWay && keep.contains(peer)) {
+    void broken(MirrorSession session) {
+        boolean inFlight = phase == Phase.ROLLING || phase == Phase.PROMOTING;
+        if (inFlight && keep.contains(session)) {
             phase = Phase.FENCING;
             // One that refuses is left alone for a while, so that the others can go on without it.
             keep.stream()
-                    .filter(other -> other.state() != Peer.State.FAILED)
+                    .filter(other -> other.state() != MirrorSession.State.FAILED)
                     .forEach(other -> other.reset(state.now()));
         }
     }
 
     private void chooseKeep() {
-        List<Peer> answered = new ArrayList<>();
-        List<Peer> trusted = new ArrayList<>();
+        List<MirrorSession> answered = new ArrayList<>();
+        List<MirrorSession> trusted = new ArrayList<>();
         boolean mayStillAnswer = false;
-        for (Peer peer : state.peers()) {
-            if (!state.member(peer)) {
+        for (MirrorSession session : state.sessions()) {
+            if (!state.member(session)) {
                 continue;
             }
-            if (peer.ready()) {
-                answered.add(peer);
-                if (mayBeTrusted(peer)) {
-                    trusted.add(peer);
+            if (session.ready()) {
+                answered.add(session);
+                if (mayBeTrusted(session)) {
+                    trusted.add(session);
                 }
             } else {
-                mayStillAnswer |= state.detector.mayStillAnswer(peer, startedAt);
+                mayStillAnswer |= state.detector.mayStillAnswer(session, startedAt);
             }
         }
-        Comparator<Peer> byPosition = Comparator.comparing(Peer::last);
+        Comparator<MirrorSession> byPosition = Comparator.comparing(MirrorSession::last);
         if (!trusted.isEmpty() && !mayStillAnswer) {
             lossy = false;
             roll(trusted, trusted.stream().max(byPosition).orElseThrow());
@@ -159,7 +159,7 @@ final class Takeover {
             // The power of them all was lost (P5): the one that holds most goes on, alone.
             // If all were rolled back, only an operator can give up the flushed data (P6).
             answered.stream()
-                    .filter(peer -> !rolledBack(peer))
+                    .filter(session -> !rolledBack(session))
                     .max(byPosition)
                     .ifPresent(best -> {
                         lossy = true;
@@ -169,15 +169,15 @@ final class Takeover {
         // else: wait. A silent member may hold what no other does, and only it (P6).
     }
 
-    private boolean mayBeTrusted(Peer peer) {
-        return !peer.suspect() && !forgetful.contains(peer.mirror()) && !rolledBack(peer);
+    private boolean mayBeTrusted(MirrorSession session) {
+        return !session.suspect() && !lostWrites.contains(session.mirror()) && !rolledBack(session);
     }
 
     /** Whether the tables know of a later state than the mirror has (H33). */
-    private boolean rolledBack(Peer peer) {
+    private boolean rolledBack(MirrorSession session) {
         ExtentRow row = state.row();
-        return row.rolledBack().contains(peer.mirror())
-                || Rollback.lacksFlushedData(peer.last(), peer.stale(), row.flushed());
+        return row.rolledBack().contains(session.mirror())
+                || Rollback.lacksFlushedData(session.last(), session.stale(), row.flushed());
     }
 
     /**
@@ -186,36 +186,36 @@ final class Takeover {
      * change have lost it. Without this rule the healthy would count as refusing, and the one that
      * lost writes would go on alone (P5).
      */
-    boolean refusesTail(Peer peer) {
-        boolean refuses = phase == Phase.ROLLING && tailSource.filter(peer::equals).isPresent();
+    boolean refusesTail(MirrorSession session) {
+        boolean refuses = phase == Phase.ROLLING && tailSource.filter(session::equals).isPresent();
         if (refuses) {
-            long lowest = keep.stream().mapToLong(Peer::acked).min().orElse(end.seq());
+            long lowest = keep.stream().mapToLong(MirrorSession::acked).min().orElse(end.seq());
             keep.stream()
                     .filter(kept -> kept.acked() == lowest)
-                    .forEach(kept -> forgetful.add(kept.mirror()));
+                    .forEach(kept -> lostWrites.add(kept.mirror()));
         }
         return refuses;
     }
 
-    private void roll(List<Peer> chosen, Peer source) {
+    private void roll(List<MirrorSession> chosen, MirrorSession source) {
         keep = chosen;
         end = source.last();
         decidedAt = state.now();
         rolledAt = decidedAt;
         tailSource = Optional.empty();
         phase = Phase.ROLLING;
-        keep.forEach(peer -> peer.startedAt(peer.last().seq()));
-        if (leavesSomebody()) {
-            keep.forEach(peer -> state.ask(peer, 0));
+        keep.forEach(session -> session.startedAt(session.last().seq()));
+        if (excludesMembers()) {
+            keep.forEach(session -> state.ask(session, 0));
         }
         readTail();
         finishRolling();
     }
 
     private void readTail() {
-        long lowest = keep.stream().mapToLong(Peer::acked).min().orElse(end.seq());
+        long lowest = keep.stream().mapToLong(MirrorSession::acked).min().orElse(end.seq());
         if (lowest < end.seq()) {
-            Peer source = keep.stream().filter(p -> p.last().equals(end)).findFirst().orElseThrow();
+            MirrorSession source = keep.stream().filter(p -> p.last().equals(end)).findFirst().orElseThrow();
             tailRequest = state.nextRequest();
             tailSource = Optional.of(source);
             state.send(source, new MirrorRequest.ReadTail(tailRequest, lowest + 1, end.seq()));
@@ -226,9 +226,9 @@ final class Takeover {
     void received(MirrorReply reply) {
         if (reply instanceof MirrorReply.Tail tail) {
             received(tail);
-        } else if (phase == Phase.ADOPTING) {
-            adoptions.forEach(adoption -> adoption.received(reply));
-            finishAdopting();
+        } else if (phase == Phase.PROMOTING) {
+            promotions.forEach(promotion -> promotion.received(reply));
+            finishPromotion();
         }
     }
 
@@ -239,9 +239,9 @@ final class Takeover {
         tailSource = Optional.empty();
         rolledAt = state.now();
         for (JournalRecord.Write record : tail.records()) {
-            for (Peer peer : keep) {
-                if (record.position().seq() > peer.acked()) {
-                    state.send(peer, new MirrorRequest.Write(record));
+            for (MirrorSession session : keep) {
+                if (record.position().seq() > session.acked()) {
+                    state.send(session, new MirrorRequest.Write(record));
                 }
             }
         }
@@ -253,7 +253,7 @@ final class Takeover {
             return;
         }
         rolledAt = state.now();
-        long lowest = keep.stream().mapToLong(Peer::acked).min().orElse(end.seq());
+        long lowest = keep.stream().mapToLong(MirrorSession::acked).min().orElse(end.seq());
         if (lowest == tailSentTo && lowest < end.seq()) {
             readTail();
         }
@@ -275,52 +275,52 @@ final class Takeover {
      * that did not answer the fence, if there are others: what it alone holds was never
      * acknowledged.
      */
-    private void leaveHungBehind() {
+    private void excludeHungMirror() {
         if (phase != Phase.ROLLING
                 || keep.size() < 2
                 || rolledAt - state.detector.slowSince() >= 0) {
             return;
         }
-        Peer laggard = keep.stream().min(Comparator.comparingLong(Peer::acked)).orElseThrow();
-        Peer hung = tailSource.orElse(laggard);
+        MirrorSession laggard = keep.stream().min(Comparator.comparingLong(MirrorSession::acked)).orElseThrow();
+        MirrorSession hung = tailSource.orElse(laggard);
         hung.failed(state.now());
         broken(hung);
     }
 
-    private boolean leavesSomebody() {
+    private boolean excludesMembers() {
         return keep.size() < state.row().inSync().size();
     }
 
     /** A mirror has renewed its promise. */
-    void heard() {
+    void readLeaseRenewed() {
         finishRolling();
     }
 
     private void finishRolling() {
         if (phase != Phase.ROLLING
                 || keep.stream().anyMatch(p -> p.acked() < end.seq())
-                || (leavesSomebody() && keep.stream().anyMatch(p -> !p.heardSince(decidedAt)))) {
+                || (excludesMembers() && keep.stream().anyMatch(p -> !p.answeredSince(decidedAt)))) {
             return;
         }
         if (!state.row().overridden()) {
             activate(end.seq() + 1);
             return;
         }
-        phase = Phase.ADOPTING;
+        phase = Phase.PROMOTING;
         lossy = true;
-        adoptions = keep.stream().map(p -> new Adoption(state, p, end)).toList();
-        adoptions.forEach(Adoption::begin);
+        promotions = keep.stream().map(p -> new ForcedPromotion(state, p, end)).toList();
+        promotions.forEach(ForcedPromotion::begin);
     }
 
-    private void finishAdopting() {
-        boolean promisesOver = state.now() - startedAt > state.timing.term();
-        if (promisesOver && adoptions.stream().allMatch(Adoption::done)) {
+    private void finishPromotion() {
+        boolean readLeasesExpired = state.now() - startedAt > state.timing.term();
+        if (readLeasesExpired && promotions.stream().allMatch(ForcedPromotion::done)) {
             // What the mirror wrote of its own after it had left the extent's history is no part of
             // what it shares with the others, though it is what the extent holds from now on (H11).
             // With a block that does not count as changed it shares nothing: others may hold it
             // as of any change, each as of another.
             activate(
-                    adoptions.stream().allMatch(Adoption::complete)
+                    promotions.stream().allMatch(ForcedPromotion::complete)
                             ? SharedHistory.lastShared(end, state.row().history()) + 1
                             : 1);
         }
@@ -328,10 +328,10 @@ final class Takeover {
 
     private void activate(long firstSeq) {
         phase = Phase.ACTIVATING;
-        List<MirrorId> kept = keep.stream().map(Peer::mirror).toList();
-        for (Peer peer : state.peers()) {
-            if (state.member(peer) && !keep.contains(peer)) {
-                leftBehind.put(peer.mirror(), whyLeft(peer));
+        List<MirrorId> kept = keep.stream().map(MirrorSession::mirror).toList();
+        for (MirrorSession session : state.sessions()) {
+            if (state.member(session) && !keep.contains(session)) {
+                leftBehind.put(session.mirror(), whyLeft(session));
             }
         }
         state.port.propose(
@@ -344,15 +344,15 @@ final class Takeover {
                         lossy));
     }
 
-    private LeaveReason whyLeft(Peer peer) {
-        if (peer.ready() && rolledBack(peer)) {
+    private LeaveReason whyLeft(MirrorSession session) {
+        if (session.ready() && rolledBack(session)) {
             return LeaveReason.ROLLED_BACK;
         }
-        return switch (peer.state()) {
+        return switch (session.state()) {
             case NONE -> LeaveReason.UNREACHABLE;
             case FENCING -> LeaveReason.SILENT;
             case FAILED -> LeaveReason.REFUSES;
-            case READY -> mayBeTrusted(peer) ? LeaveReason.SILENT : LeaveReason.LOST; // too late
+            case READY -> mayBeTrusted(session) ? LeaveReason.SILENT : LeaveReason.LOST; // too late
         };
     }
 

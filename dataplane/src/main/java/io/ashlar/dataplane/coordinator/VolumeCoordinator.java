@@ -62,11 +62,11 @@ public final class VolumeCoordinator {
     private final ServerId self;
     private final Timing timing;
     private final long epoch;
-    private final long connsAbove;
+    private final long sessionNumberBase;
     private final long sizeBytes;
     private final LossReport losses;
-    private final Labels labels;
-    private final SnapshotTaking snapshots;
+    private final MirrorLabels labels;
+    private final SnapshotTaker snapshots;
     private final List<Runnable> unconfirmed = new ArrayList<>();
     private boolean serving;
     private boolean resigned;
@@ -99,9 +99,9 @@ public final class VolumeCoordinator {
         this.timing = timing;
         this.probedAt = port.now();
         this.losses = new LossReport(port);
-        this.labels = new Labels(view);
+        this.labels = new MirrorLabels(view);
         VolumeRow volume = view.volume();
-        connsAbove = SessionNumber.before(volume.lease().holder());
+        sessionNumberBase = SessionNumber.before(volume.lease().holder());
         sizeBytes = volume.sizeBytes();
         layout = new Layout(volume.extentBytes());
         this.self = self;
@@ -117,9 +117,9 @@ public final class VolumeCoordinator {
                             layout.blocksOf(row.index(), volume.sizeBytes()),
                             volume.policy().key(),
                             labels.lineage(row.index()));
-            List<Peer> peers = row.mirrors().stream().map(mirror -> peer(view, mirror)).toList();
+            List<MirrorSession> sessions = row.mirrors().stream().map(mirror -> session(view, mirror)).toList();
             ExtentState state =
-                    new ExtentState(label, epoch, row, peers, volume.policy(), timing, port);
+                    new ExtentState(label, epoch, row, sessions, volume.policy(), timing, port);
             ExtentCoordinator extent =
                     new ExtentCoordinator(
                             state, budget, origin, layout.firstOf(row.index()), this::resign);
@@ -128,19 +128,19 @@ public final class VolumeCoordinator {
             byExtent.put(row.id(), extent);
             row.mirrors().forEach(mirror -> byMirror.put(mirror, extent));
         }
-        snapshots = new SnapshotTaking(volume.id(), epoch, extents, this::flushExtents, port);
+        snapshots = new SnapshotTaker(volume.id(), epoch, extents, this::flushExtents, port);
         snapshots.planned(view.snapshots());
     }
 
-    private Peer peer(VolumeView view, MirrorId mirror) {
+    private MirrorSession session(VolumeView view, MirrorId mirror) {
         LocationRow location = Objects.requireNonNull(view.locations().get(mirror));
         servers.add(location.server());
         boolean local = location.server().equals(self);
-        Peer peer = new Peer(location, local, alive(view, location), connsAbove, port.now());
+        MirrorSession session = new MirrorSession(location, local, alive(view, location), sessionNumberBase, port.now());
         if (linked.contains(location.server())) {
-            peer.link(true, port.now());
+            session.link(true, port.now());
         }
-        return peer;
+        return session;
     }
 
     private static boolean alive(VolumeView view, LocationRow location) {
@@ -162,8 +162,8 @@ public final class VolumeCoordinator {
 
     /** Reads {@code count} blocks of the volume. */
     public void read(long first, int count, Reply<Payload> reply) {
-        Gathering.blocks(
-                layout.cut(first, count, RECORD_BLOCKS),
+        ScatterGather.blocks(
+                layout.split(first, count, RECORD_BLOCKS),
                 count,
                 (piece, part) -> extent(piece).read(piece.range(), part),
                 reply);
@@ -171,7 +171,7 @@ public final class VolumeCoordinator {
 
     /** Writes whole blocks of the volume. */
     public void write(long first, Payload payload, boolean fua, Reply<Done> reply) {
-        List<Layout.Piece> pieces = layout.cut(first, payload.blocks(), RECORD_BLOCKS);
+        List<Layout.Piece> pieces = layout.split(first, payload.blocks(), RECORD_BLOCKS);
         Together<Done> all =
                 new Together<>(pieces.size(), Done.DONE, fua ? thenFlush(pieces, reply) : reply);
         for (Layout.Piece piece : pieces) {
@@ -182,7 +182,7 @@ public final class VolumeCoordinator {
 
     /** Zeros whole blocks of the volume. */
     public void zero(long first, long count, boolean trim, boolean fua, Reply<Done> reply) {
-        List<Layout.Piece> pieces = layout.cut(first, count, ZERO_BLOCKS);
+        List<Layout.Piece> pieces = layout.split(first, count, ZERO_BLOCKS);
         Together<Done> all =
                 new Together<>(pieces.size(), Done.DONE, fua ? thenFlush(pieces, reply) : reply);
         for (Layout.Piece piece : pieces) {
@@ -192,14 +192,14 @@ public final class VolumeCoordinator {
 
     /** Whether these blocks lie in extents that were never changed, as far as is known here. */
     boolean blank(long first, long count) {
-        return layout.cut(first, count, Integer.MAX_VALUE).stream()
+        return layout.split(first, count, Integer.MAX_VALUE).stream()
                 .allMatch(piece -> extent(piece).blank());
     }
 
     /** The kinds of {@code count} blocks of the volume, as {@code PageImage} names them. */
     public void survey(long first, int count, Reply<byte[]> reply) {
-        Gathering.kinds(
-                layout.cut(first, count, ZERO_BLOCKS),
+        ScatterGather.kinds(
+                layout.split(first, count, ZERO_BLOCKS),
                 count,
                 (piece, part) -> extent(piece).survey(piece.range(), part),
                 reply);
@@ -209,7 +209,7 @@ public final class VolumeCoordinator {
      * Which of {@code count} blocks hold data that the volume has from its origin, counted from the
      * first.
      */
-    void surveyInherited(long first, int count, Reply<BitSet> reply) {
+    void findInherited(long first, int count, Reply<BitSet> reply) {
         survey(
                 first,
                 count,
@@ -229,7 +229,7 @@ public final class VolumeCoordinator {
     /** Which of {@code count} blocks the volume has from its origin, counted from the first. */
     BitSet inherited(long first, int count) {
         BitSet found = new BitSet(count);
-        for (Layout.Piece piece : layout.cut(first, count, ZERO_BLOCKS)) {
+        for (Layout.Piece piece : layout.split(first, count, ZERO_BLOCKS)) {
             extent(piece).inherited(piece.range()).stream()
                     .forEach(i -> found.set(i + (int) piece.at()));
         }
@@ -238,16 +238,16 @@ public final class VolumeCoordinator {
 
     /** Answers when all changes of a range have committed that were asked for before. */
     void awaitCommits(long first, int count, Reply<byte[]> reply) {
-        Gathering.kinds(
-                layout.cut(first, count, ZERO_BLOCKS),
+        ScatterGather.kinds(
+                layout.split(first, count, ZERO_BLOCKS),
                 count,
                 (piece, part) -> extent(piece).awaitCommits(piece.range(), part),
                 reply);
     }
 
     /** What every device that has a part of the volume has room for. */
-    long roomBytes() {
-        return extents.stream().mapToLong(ExtentCoordinator::roomBytes).min().orElse(0);
+    long freeBytes() {
+        return extents.stream().mapToLong(ExtentCoordinator::freeBytes).min().orElse(0);
     }
 
     /** Nothing is inherited any more: what was is copied, and its origin may be gone. */
@@ -305,7 +305,7 @@ public final class VolumeCoordinator {
         if (unconfirmed.isEmpty() || resigned) {
             return;
         }
-        if (extents.stream().anyMatch(ExtentCoordinator::promised)) {
+        if (extents.stream().anyMatch(ExtentCoordinator::hasReadLeases)) {
             List<Runnable> certain = List.copyOf(unconfirmed);
             unconfirmed.clear();
             certain.forEach(Runnable::run);
@@ -351,7 +351,7 @@ public final class VolumeCoordinator {
         if (extent != null) {
             extent.received(message);
             serveIfReady();
-            if (!unconfirmed.isEmpty() && extent.promised()) {
+            if (!unconfirmed.isEmpty() && extent.hasReadLeases()) {
                 confirmIfCertain();
             }
         }
@@ -379,10 +379,10 @@ public final class VolumeCoordinator {
         for (ExtentRow row : view.extents()) {
             ExtentCoordinator extent = byExtent.get(row.id());
             if (extent != null && !resigned) {
-                List<Peer> found = new ArrayList<>();
+                List<MirrorSession> found = new ArrayList<>();
                 for (MirrorId mirror : row.mirrors()) {
                     if (!extent.knows(mirror)) {
-                        found.add(peer(view, mirror));
+                        found.add(session(view, mirror));
                         byMirror.put(mirror, extent);
                     }
                 }
@@ -445,7 +445,7 @@ public final class VolumeCoordinator {
     public boolean quiescent() {
         return serving
                 && unconfirmed.isEmpty()
-                && !snapshots.underWay()
+                && !snapshots.inFlight()
                 && extents.stream().allMatch(ExtentCoordinator::quiescent);
     }
 
@@ -495,7 +495,7 @@ public final class VolumeCoordinator {
 
     /** Whether a snapshot is planned that the metadata group does not know to be taken. */
     public boolean takingSnapshots() {
-        return snapshots.underWay();
+        return snapshots.inFlight();
     }
 
     /** Whether a mirror is being brought back. */

@@ -48,19 +48,19 @@ final class Writes {
     private final Listener listener;
 
     /** Changes with a seq above {@link #committed}, in order and without a gap. */
-    private final ArrayDeque<OpenWrite> open = new ArrayDeque<>();
+    private final ArrayDeque<UncommittedWrite> open = new ArrayDeque<>();
 
     /** Pages that a resync copies, or waits to. */
     private final Map<Integer, PageLock> locks = new HashMap<>();
 
     /** Resync targets that have been sent every change since their start. */
-    private final Set<Peer> receiving = new HashSet<>();
+    private final Set<MirrorSession> receiving = new HashSet<>();
 
     /** Changes without a seq, in the order in which they came. */
     private List<Queued> queued = new ArrayList<>();
 
     /** Whether one of them waits for news of a device's room. */
-    private boolean awaitsRoom;
+    private boolean awaitsSpace;
 
     /** Whether all changes queue, for a snapshot of several volumes. */
     private boolean holds;
@@ -100,11 +100,11 @@ final class Writes {
     }
 
     /** Whether any change is unanswered. */
-    boolean underWay() {
+    boolean inFlight() {
         return !open.isEmpty() || !queued.isEmpty();
     }
 
-    Iterable<OpenWrite> open() {
+    Iterable<UncommittedWrite> open() {
         return open;
     }
 
@@ -133,16 +133,16 @@ final class Writes {
             queued.add(asked);
             return true;
         }
-        SpaceCheck.Verdict room = SpaceCheck.verdict(state.required(), SpaceCheck.cost(change));
-        switch (room) {
-            case THERE -> sequence(change, asked.reply());
-            case NOT_YET -> {
-                awaitsRoom = true;
+        SpaceCheck.Verdict space = SpaceCheck.verdict(state.required(), SpaceCheck.cost(change));
+        switch (space) {
+            case FITS -> sequence(change, asked.reply());
+            case UNKNOWN -> {
+                awaitsSpace = true;
                 queued.add(asked);
             }
-            case NONE -> {}
+            case FULL -> {}
         }
-        return room != SpaceCheck.Verdict.NONE;
+        return space != SpaceCheck.Verdict.FULL;
     }
 
     private void refuse(Queued asked) {
@@ -158,7 +158,7 @@ final class Writes {
             return false;
         }
         // Data queues behind a write that waits for room: smaller writes would starve it.
-        return (awaitsRoom && change instanceof Change.Data)
+        return (awaitsSpace && change instanceof Change.Data)
                 || locked(change.range())
                 || queued(change.range());
     }
@@ -175,7 +175,7 @@ final class Writes {
     private void resume() {
         List<Queued> again = queued;
         queued = new ArrayList<>();
-        awaitsRoom = false;
+        awaitsSpace = false;
         List<Queued> refused = new ArrayList<>();
         for (Queued asked : again) {
             if (!place(asked)) {
@@ -198,14 +198,14 @@ final class Writes {
     private void sequence(Change change, Reply<Done> reply) {
         JournalRecord.Write record =
                 new JournalRecord.Write(new Position(state.epoch, nextSeq++), change, committed);
-        open.add(new OpenWrite(record, state.now(), reply));
+        open.add(new UncommittedWrite(record, state.now(), reply));
         MirrorRequest.Write write = new MirrorRequest.Write(record);
         long cost = SpaceCheck.cost(change);
-        for (Peer peer : state.peers()) {
-            if (admit(peer, cost)) {
-                peer.setOnItsWay(peer.onItsWay() + cost);
-                if (peer.ready()) {
-                    state.send(peer, write);
+        for (MirrorSession session : state.sessions()) {
+            if (admit(session, cost)) {
+                session.setBytesInFlight(session.bytesInFlight() + cost);
+                if (session.ready()) {
+                    state.send(session, write);
                 }
             }
         }
@@ -216,46 +216,46 @@ final class Writes {
      * A mirror that is not required receives changes only while its resync says so, and its device
      * has room: what another mirror's clients write is no reason to fill it to the brim.
      */
-    private boolean admit(Peer peer, long cost) {
-        if (state.required(peer)) {
+    private boolean admit(MirrorSession session, long cost) {
+        if (state.required(session)) {
             return true;
         }
-        if (receiving.contains(peer) && !SpaceCheck.fits(peer, cost)) {
-            receiving.remove(peer);
+        if (receiving.contains(session) && !SpaceCheck.fits(session, cost)) {
+            receiving.remove(session);
         }
-        return receiving.contains(peer);
+        return receiving.contains(session);
     }
 
     /** Whether a resync target gets all changes: not if one found no room. */
-    boolean receives(Peer target) {
+    boolean receives(MirrorSession target) {
         return receiving.contains(target);
     }
 
-    void startSending(Peer target) {
+    void startSending(MirrorSession target) {
         receiving.add(target);
     }
 
-    void stopSending(Peer target) {
+    void stopSending(MirrorSession target) {
         receiving.remove(target);
     }
 
     /** A mirror has told its room anew: counts what is on its way there, if that matters. */
-    void count(Peer peer) {
-        long onItsWay = 0;
-        if (SpaceCheck.scarce(peer)) {
-            for (OpenWrite write : open) {
-                onItsWay +=
-                        write.seq() > peer.acked() ? SpaceCheck.cost(write.record().change()) : 0;
+    void count(MirrorSession session) {
+        long bytesInFlight = 0;
+        if (SpaceCheck.lowOnSpace(session)) {
+            for (UncommittedWrite write : open) {
+                bytesInFlight +=
+                        write.seq() > session.acked() ? SpaceCheck.cost(write.record().change()) : 0;
             }
         }
-        peer.setOnItsWay(onItsWay);
+        session.setBytesInFlight(bytesInFlight);
     }
 
     /** Sends a member whose session is new what it does not have. */
-    void resend(Peer peer) {
-        for (OpenWrite write : open) {
-            if (write.seq() > peer.acked()) {
-                state.send(peer, new MirrorRequest.Write(write.record()));
+    void resend(MirrorSession session) {
+        for (UncommittedWrite write : open) {
+            if (write.seq() > session.acked()) {
+                state.send(session, new MirrorRequest.Write(write.record()));
             }
         }
     }
@@ -263,12 +263,12 @@ final class Writes {
     /** Commits and answers what every required mirror has. */
     void commit() {
         long everywhere = Long.MAX_VALUE;
-        for (Peer peer : state.required()) {
-            everywhere = Math.min(everywhere, peer.acked());
+        for (MirrorSession session : state.required()) {
+            everywhere = Math.min(everywhere, session.acked());
         }
         boolean any = false;
         while (!open.isEmpty() && open.peek().seq() <= everywhere) {
-            OpenWrite done = open.remove();
+            UncommittedWrite done = open.remove();
             committed = done.seq();
             any = true;
             listener.committed(done.record());
@@ -277,20 +277,20 @@ final class Writes {
         if (any) {
             grantLocks();
         }
-        if (awaitsRoom) {
+        if (awaitsSpace) {
             resume(); // room may have come
         }
     }
 
-    /** Whether {@code peer} has every open write. */
-    boolean hasAll(Peer peer) {
-        return open.isEmpty() || peer.acked() >= open.getLast().seq();
+    /** Whether {@code session} has every open write. */
+    boolean hasAll(MirrorSession session) {
+        return open.isEmpty() || session.acked() >= open.getLast().seq();
     }
 
-    /** When the oldest write that {@code peer} lacks was sequenced; now if it lacks none. */
-    long lacksSince(Peer peer) {
-        for (OpenWrite write : open) {
-            if (write.seq() > peer.acked()) {
+    /** When the oldest write that {@code session} lacks was sequenced; now if it lacks none. */
+    long lacksSince(MirrorSession session) {
+        for (UncommittedWrite write : open) {
+            if (write.seq() > session.acked()) {
                 return write.sequencedAt();
             }
         }
@@ -299,8 +299,8 @@ final class Writes {
 
     /** The highest seq of an open write that overlaps {@code range}; 0 if none does. */
     long lastOverlap(BlockRange range) {
-        for (Iterator<OpenWrite> it = open.descendingIterator(); it.hasNext(); ) {
-            OpenWrite write = it.next();
+        for (Iterator<UncommittedWrite> it = open.descendingIterator(); it.hasNext(); ) {
+            UncommittedWrite write = it.next();
             if (write.range().overlaps(range)) {
                 return write.seq();
             }

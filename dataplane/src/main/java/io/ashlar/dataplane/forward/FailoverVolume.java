@@ -42,7 +42,7 @@ public final class FailoverVolume implements AttachedVolume {
      * How long a request may stay without an answer for want of a route: longer than any takeover
      * on a busy machine, and short enough for a client to try another server.
      */
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final long PAUSE_MILLIS = 100;
 
@@ -70,7 +70,7 @@ public final class FailoverVolume implements AttachedVolume {
     private boolean leaving;
 
     /** Whether the next flush fails, to tell of lost writes (P5). */
-    private boolean tellOfLoss;
+    private boolean mustReportLoss;
 
     /** Whether this server's clients had unflushed writes when the route was lost. */
     private boolean hadUnflushed;
@@ -82,7 +82,7 @@ public final class FailoverVolume implements AttachedVolume {
     private Optional<Future<?>> limit = Optional.empty();
 
     private Runnable onLost = () -> {};
-    private Runnable look = () -> {};
+    private Runnable clientCheck = () -> {};
     private Consumer<Runnable> gate = Runnable::run;
     private LongConsumer onRest = nanos -> {};
 
@@ -98,12 +98,12 @@ public final class FailoverVolume implements AttachedVolume {
         this.guide = guide;
         this.unflushedWrites = unflushedWrites;
         this.route = route;
-        this.tellOfLoss = route.untold();
+        this.mustReportLoss = route.untold();
         follow(route);
     }
 
     private void follow(Route next) {
-        next.volume().onRollCall(() -> look.run());
+        next.volume().onRollCall(() -> clientCheck.run());
         next.volume().onRest(nanos -> onRest.accept(nanos));
         next.volume().onLost(() -> lost(next));
     }
@@ -156,8 +156,8 @@ public final class FailoverVolume implements AttachedVolume {
 
     private void flushed(long mark, Reply<Done> reply) {
         unflushedWrites.settle(mark);
-        if (tellOfLoss) {
-            tellOfLoss = false;
+        if (mustReportLoss) {
+            mustReportLoss = false;
             reply.failed(
                     ErrorCode.LOST_UNFLUSHED,
                     "writes were lost, with the power of every mirror or by an"
@@ -175,7 +175,7 @@ public final class FailoverVolume implements AttachedVolume {
 
     @Override
     public void onRollCall(Runnable action) {
-        look = action;
+        clientCheck = action;
     }
 
     @Override
@@ -205,7 +205,7 @@ public final class FailoverVolume implements AttachedVolume {
         }
         if (!answeredSinceLoss) {
             answeredSinceLoss = true;
-            stopClock();
+            cancelTimeout();
         }
     }
 
@@ -221,25 +221,25 @@ public final class FailoverVolume implements AttachedVolume {
             return;
         }
         pending.renew();
-        boolean fruitless = !answeredSinceLoss;
+        boolean noProgress = !answeredSinceLoss;
         answeredSinceLoss = false;
         if (limit.isEmpty()) {
             limit =
                     Optional.of(
-                            loop.schedule(this::giveUp, PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+                            loop.schedule(this::giveUp, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
         }
-        if (fruitless) {
-            seekLater();
+        if (noProgress) {
+            findRouteLater();
         } else {
-            seek();
+            findRoute();
         }
     }
 
-    private void seekLater() {
-        Future<?> _ = loop.schedule(this::seek, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+    private void findRouteLater() {
+        Future<?> _ = loop.schedule(this::findRoute, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void seek() {
+    private void findRoute() {
         if (over) {
             return;
         }
@@ -250,23 +250,23 @@ public final class FailoverVolume implements AttachedVolume {
         if (code == ErrorCode.FENCED) {
             giveUp(); // the client may not use the volume any more (H31)
         } else {
-            seekLater();
+            findRouteLater();
         }
     }
 
     private void found(Route next) {
-        look.run(); // what a client that has left waits for here it may have got elsewhere
+        clientCheck.run(); // what a client that has left waits for here it may have got elsewhere
         if (over) {
             next.volume().detach();
             return;
         }
         if (next.epoch() < route.epoch()) {
             next.volume().detach(); // an earlier coordinator that does not know of its end
-            seekLater();
+            findRouteLater();
             return;
         }
         // A client may also have unflushed writes from the server that it came from.
-        tellOfLoss |= next.losses() > route.losses() && (hadUnflushed || next.untold());
+        mustReportLoss |= next.losses() > route.losses() && (hadUnflushed || next.untold());
         hadUnflushed = false;
         route = next;
         info = next.volume().info(); // the volume may have grown
@@ -277,11 +277,11 @@ public final class FailoverVolume implements AttachedVolume {
             follow(next);
         } else {
             follow(next);
-            gate.accept(() -> askAgain(next));
+            gate.accept(() -> resendPending(next));
         }
     }
 
-    private void askAgain(Route next) {
+    private void resendPending(Route next) {
         if (over || lost || !route.equals(next)) {
             return;
         }
@@ -310,13 +310,13 @@ public final class FailoverVolume implements AttachedVolume {
 
     private void end() {
         over = true;
-        stopClock();
+        cancelTimeout();
         if (!lost) {
             route.volume().detach();
         }
     }
 
-    private void stopClock() {
+    private void cancelTimeout() {
         limit.ifPresent(timer -> timer.cancel(false));
         limit = Optional.empty();
     }

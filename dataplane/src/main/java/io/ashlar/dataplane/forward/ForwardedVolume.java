@@ -26,7 +26,7 @@ final class ForwardedVolume implements AttachedVolume {
     private final HolderSession session;
     private boolean lost;
     private Runnable onLost = () -> {};
-    private Runnable look = () -> {};
+    private Runnable clientCheck = () -> {};
     private LongConsumer onRest = nanos -> {};
 
     ForwardedVolume(ExportInfo info, EventLoop loop, HolderSession session) {
@@ -47,7 +47,7 @@ final class ForwardedVolume implements AttachedVolume {
 
     @Override
     public void read(long offset, int length, Reply<byte[]> reply) {
-        List<Piece> pieces = Piece.cut(offset, length);
+        List<Piece> pieces = Piece.split(offset, length);
         if (pieces.size() == 1) {
             readPiece(offset, length, Reply.then(got -> reply.done(got.joined()), reply));
             return;
@@ -67,12 +67,12 @@ final class ForwardedVolume implements AttachedVolume {
                 this,
                 id -> new ForwardRequest.Read(id, offset, length),
                 length,
-                Answering.data(offset, length, reply));
+                ReplyAdapter.data(offset, length, reply));
     }
 
     @Override
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
-        List<Piece> pieces = Piece.cut(offset, data.length);
+        List<Piece> pieces = Piece.split(offset, data.length);
         Together<Done> whole = new Together<>(pieces.size(), Done.DONE, reply);
         for (Piece piece : pieces) {
             byte[] bytes =
@@ -80,12 +80,12 @@ final class ForwardedVolume implements AttachedVolume {
                             ? data
                             : Arrays.copyOfRange(data, piece.at(), piece.at() + piece.length());
             // Here the bytes have entered the cluster: this is where their checksums are made.
-            RaggedBytes cut = RaggedBytes.of(offset + piece.at(), bytes);
+            RaggedBytes payload = RaggedBytes.of(offset + piece.at(), bytes);
             session.submit(
                     this,
-                    id -> new ForwardRequest.Write(id, cut, fua),
+                    id -> new ForwardRequest.Write(id, payload, fua),
                     piece.length(),
-                    Answering.done(whole.part()));
+                    ReplyAdapter.done(whole.part()));
         }
     }
 
@@ -95,7 +95,7 @@ final class ForwardedVolume implements AttachedVolume {
                 this,
                 id -> new ForwardRequest.Zero(id, offset, length, mayTrim, fua),
                 0,
-                Answering.done(reply));
+                ReplyAdapter.done(reply));
     }
 
     @Override
@@ -104,12 +104,12 @@ final class ForwardedVolume implements AttachedVolume {
                 this,
                 id -> new ForwardRequest.Trim(id, offset, length, fua),
                 0,
-                Answering.done(reply));
+                ReplyAdapter.done(reply));
     }
 
     @Override
     public void flush(Reply<Done> reply) {
-        session.submit(this, ForwardRequest.Flush::new, 0, Answering.done(reply));
+        session.submit(this, ForwardRequest.Flush::new, 0, ReplyAdapter.done(reply));
     }
 
     @Override
@@ -118,7 +118,7 @@ final class ForwardedVolume implements AttachedVolume {
                 this,
                 id -> new ForwardRequest.Survey(id, offset, length),
                 0,
-                Answering.allocations(reply));
+                ReplyAdapter.allocations(reply));
     }
 
     @Override
@@ -128,11 +128,11 @@ final class ForwardedVolume implements AttachedVolume {
 
     @Override
     public void onRollCall(Runnable action) {
-        look = action;
+        clientCheck = action;
     }
 
     void callRoll() {
-        look.run();
+        clientCheck.run();
     }
 
     @Override
@@ -140,7 +140,7 @@ final class ForwardedVolume implements AttachedVolume {
         onRest = action;
     }
 
-    void rest(long nanos) {
+    void throttle(long nanos) {
         onRest.accept(nanos);
     }
 

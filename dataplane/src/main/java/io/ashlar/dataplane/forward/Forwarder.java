@@ -126,7 +126,7 @@ public final class Forwarder {
                 && session.holder().equals(server)
                 && session.number() == message.session()) {
             session.received(message);
-        } else if (takesForOpen(message.reply())) {
+        } else if (impliesOpenSession(message.reply())) {
             wire.send(
                     server,
                     new ToHolder(
@@ -138,7 +138,7 @@ public final class Forwarder {
     }
 
     /** Whether the holder believes in a session that is over here: it would wait for its end. */
-    private static boolean takesForOpen(ForwardReply reply) {
+    private static boolean impliesOpenSession(ForwardReply reply) {
         return reply instanceof ForwardReply.Opened || reply instanceof ForwardReply.RollCall;
     }
 

@@ -127,17 +127,17 @@ final class HolderSession {
             ForwardedVolume client,
             LongFunction<ForwardRequest> request,
             int bytes,
-            Answering answering) {
+            ReplyAdapter adapter) {
         if (state == State.OPEN) {
             long id = nextId++;
-            permits.want(new Call(client, id, request.apply(id), bytes, answering));
+            permits.want(new Call(client, id, request.apply(id), bytes, adapter));
         }
     }
 
     /** A client that is new here may come from anywhere. */
     void arrive(ForwardedVolume client, Reply<Done> reply) {
         if (forwarder.callsRoll(holder)) {
-            submit(client, ForwardRequest.Arrive::new, 0, Answering.done(reply));
+            submit(client, ForwardRequest.Arrive::new, 0, ReplyAdapter.done(reply));
         } else {
             reply.done(Done.DONE);
         }
@@ -151,7 +151,7 @@ final class HolderSession {
             case ForwardReply.Opened opened -> opened(message.epoch(), opened);
             case ForwardReply.Refused(ErrorCode code, String why) -> end(code, why);
             case ForwardReply.RollCall() -> callRoll();
-            case ForwardReply.Rest(long nanos) -> clients.forEach(client -> client.rest(nanos));
+            case ForwardReply.Rest(long nanos) -> clients.forEach(client -> client.throttle(nanos));
             case ForwardReply.Lost(String reason) -> end(ErrorCode.UNAVAILABLE, reason);
             case ForwardReply.Data data -> answered(data.id(), data);
             case ForwardReply.Done done -> answered(done.id(), done);
@@ -197,9 +197,9 @@ final class HolderSession {
         if (call == null) {
             return;
         }
-        permits.giveBack(call);
+        permits.release(call);
         told |= call.request instanceof ForwardRequest.Flush && reply instanceof ForwardReply.Done;
-        if (!call.answering.answer(reply)) {
+        if (!call.adapter.answer(reply)) {
             end(ErrorCode.INVALID, holder + " answered " + reply + " to " + call.request);
         }
     }
@@ -229,7 +229,7 @@ final class HolderSession {
         forwarder.ended(this);
         List<Call> open = List.copyOf(calls.values());
         calls.clear();
-        open.forEach(permits::giveBack);
+        open.forEach(permits::release);
         List<Reply<Route>> refused = List.copyOf(waiting);
         waiting.clear();
         refused.forEach(reply -> reply.failed(code, why));
@@ -238,25 +238,25 @@ final class HolderSession {
         lost.forEach(ForwardedVolume::lost);
     }
 
-    private final class Call implements Permits.Wanting {
+    private final class Call implements Permits.Request {
 
         private final ForwardedVolume client;
         private final long id;
         private final ForwardRequest request;
         private final int bytes;
-        private final Answering answering;
+        private final ReplyAdapter adapter;
 
         Call(
                 ForwardedVolume client,
                 long id,
                 ForwardRequest request,
                 int bytes,
-                Answering answering) {
+                ReplyAdapter adapter) {
             this.client = client;
             this.id = id;
             this.request = request;
             this.bytes = bytes;
-            this.answering = answering;
+            this.adapter = adapter;
         }
 
         @Override
@@ -280,7 +280,7 @@ final class HolderSession {
         }
 
         private void abandon() {
-            answering.answer(new ForwardReply.Failed(id, ErrorCode.UNAVAILABLE, "its client left"));
+            adapter.answer(new ForwardReply.Failed(id, ErrorCode.UNAVAILABLE, "its client left"));
         }
     }
 }

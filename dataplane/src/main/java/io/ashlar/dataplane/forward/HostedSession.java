@@ -27,7 +27,7 @@ import java.util.function.Function;
  * <p>Guarantees that its successor begins only when every request that it has executed is answered
  * or can take no effect any more, and that it executes none afterwards (H17).
  */
-final class HostedSession implements Arrivals.Called {
+final class HostedSession implements AttachBarrier.Participant {
 
     private final VolumeId volume;
     private final long number;
@@ -146,7 +146,7 @@ final class HostedSession implements Arrivals.Called {
                         opened.untold(),
                         link.keepsSnapshots() ? opened.admission() : Admission.OPEN));
         if (link.keepsSnapshots()) {
-            opened.volume().onRest(nanos -> sayNow(new ForwardReply.Rest(nanos)));
+            opened.volume().onRest(nanos -> sendReply(new ForwardReply.Rest(nanos)));
         }
         opened.volume().onLost(this::lost);
     }
@@ -195,12 +195,12 @@ final class HostedSession implements Arrivals.Called {
             counted.run();
             return;
         }
-        rollCall.begin(attached.get().volume().loop(), counted, this::uncounted);
-        sayNow(new ForwardReply.RollCall());
+        rollCall.begin(attached.get().volume().loop(), counted, this::rollCallTimedOut);
+        sendReply(new ForwardReply.RollCall());
     }
 
-    private void uncounted() {
-        sayNow(new ForwardReply.Lost("a roll call had no answer in time"));
+    private void rollCallTimedOut() {
+        sendReply(new ForwardReply.Lost("a roll call had no answer in time"));
         end(() -> {});
     }
 
@@ -275,7 +275,7 @@ final class HostedSession implements Arrivals.Called {
                     private void answer(ForwardReply reply) {
                         arriving--;
                         if (!over) {
-                            sayNow(reply);
+                            sendReply(reply);
                         }
                     }
                 });
@@ -295,12 +295,12 @@ final class HostedSession implements Arrivals.Called {
      */
     private boolean fits(AttachedVolume to, long id, long offset, long length, int bytes) {
         if (open + arriving >= Limits.REQUESTS || openBytes + bytes > Limits.BYTES) {
-            sayNow(new ForwardReply.Lost("more than the agreed requests or bytes at once"));
+            sendReply(new ForwardReply.Lost("more than the agreed requests or bytes at once"));
             end(() -> {});
             return false;
         }
         if (length > to.info().sizeBytes() - offset) {
-            sayNow(
+            sendReply(
                     new ForwardReply.Failed(
                             id, ErrorCode.INVALID, "beyond the end of volume " + volume));
             return false;
@@ -337,11 +337,11 @@ final class HostedSession implements Arrivals.Called {
         if (over) {
             finishIfQuiet();
         } else {
-            sayNow(reply);
+            sendReply(reply);
         }
     }
 
-    private void sayNow(ForwardReply reply) {
+    private void sendReply(ForwardReply reply) {
         attached.ifPresent(opened -> say(opened.epoch(), reply));
     }
 

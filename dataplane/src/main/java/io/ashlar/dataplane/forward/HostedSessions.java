@@ -28,7 +28,7 @@ public final class HostedSessions {
 
     private final Served served;
     private final Map<Key, HostedSession> sessions = new HashMap<>();
-    private final Map<VolumeId, Arrivals> arrivals = new HashMap<>();
+    private final Map<VolumeId, AttachBarrier> arrivals = new HashMap<>();
 
     /** Without sessions. */
     public HostedSessions(Served served) {
@@ -70,11 +70,11 @@ public final class HostedSessions {
      * already: after 1 s at the latest, or 2 s if others have just come before it.
      */
     public void arrived(VolumeId volume, Runnable settled) {
-        arrivals.computeIfAbsent(volume, v -> new Arrivals(() -> everybody(v))).add(settled);
+        arrivals.computeIfAbsent(volume, v -> new AttachBarrier(() -> participants(v))).add(settled);
     }
 
-    private List<Arrivals.Called> everybody(VolumeId volume) {
-        List<Arrivals.Called> called = new ArrayList<>();
+    private List<AttachBarrier.Participant> participants(VolumeId volume) {
+        List<AttachBarrier.Participant> called = new ArrayList<>();
         called.add(counted -> {
             served.callRoll(volume);
             counted.run();

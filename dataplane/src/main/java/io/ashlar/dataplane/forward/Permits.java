@@ -10,7 +10,7 @@ import java.util.Queue;
 final class Permits {
 
     /** A request that wants to be sent. */
-    interface Wanting {
+    interface Request {
 
         /** What it takes of the window of bytes. */
         int bytes();
@@ -21,7 +21,7 @@ final class Permits {
 
     private final int maxRequests;
     private final int maxBytes;
-    private final Queue<Wanting> waiting = new ArrayDeque<>();
+    private final Queue<Request> waiting = new ArrayDeque<>();
     private int requests;
     private int bytes;
 
@@ -35,13 +35,13 @@ final class Permits {
         this.maxBytes = maxBytes;
     }
 
-    void want(Wanting request) {
+    void want(Request request) {
         waiting.add(request);
         admit();
     }
 
     /** A request is no longer under way. */
-    void giveBack(Wanting request) {
+    void release(Request request) {
         requests--;
         bytes -= request.bytes();
         admit();
@@ -49,7 +49,7 @@ final class Permits {
 
     private void admit() {
         while (requests < maxRequests) {
-            Wanting next = waiting.peek();
+            Request next = waiting.peek();
             if (next == null || bytes + next.bytes() > maxBytes) {
                 return;
             }

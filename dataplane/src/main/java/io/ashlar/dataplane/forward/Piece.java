@@ -7,7 +7,7 @@ import java.util.List;
 record Piece(int at, int length) {
 
     /** Cuts a request into pieces that share no block. */
-    static List<Piece> cut(long offset, int length) {
+    static List<Piece> split(long offset, int length) {
         List<Piece> pieces = new ArrayList<>(1 + length / Limits.PIECE_BYTES + 1);
         int at = 0;
         while (at < length) {

@@ -13,7 +13,7 @@ final class RollCall {
      * A session without an answer by then is ended, so that those who have come need not wait
      * longer for a server that is frozen or cut off. It is opened anew in one round trip.
      */
-    static final Duration PATIENCE = Duration.ofSeconds(1);
+    static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private Optional<Runnable> counted = Optional.empty();
     private Optional<Future<?>> limit = Optional.empty();
@@ -21,7 +21,7 @@ final class RollCall {
     /** Begins; {@code late} runs if it is not {@link #over} in time. */
     void begin(EventLoop loop, Runnable then, Runnable late) {
         counted = Optional.of(then);
-        limit = Optional.of(loop.schedule(late, PATIENCE.toNanos(), TimeUnit.NANOSECONDS));
+        limit = Optional.of(loop.schedule(late, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** The session has answered, or it is over. */

@@ -26,7 +26,7 @@ final class Attachment implements AttachedVolume {
     private boolean held;
     private boolean lost;
     private Runnable onLost = () -> {};
-    private Runnable look = () -> {};
+    private Runnable clientCheck = () -> {};
     private Optional<LongConsumer> onRest = Optional.empty();
 
     Attachment(
@@ -46,9 +46,9 @@ final class Attachment implements AttachedVolume {
     /** Something is asked for: whoever asks too fast has to rest after it. */
     private void charge(long size) {
         if (limit.isPresent() && onRest.isPresent()) {
-            long rest = limit.get().charge(size, context.now());
-            if (rest > 0) {
-                onRest.get().accept(rest);
+            long delay = limit.get().charge(size, context.now());
+            if (delay > 0) {
+                onRest.get().accept(delay);
             }
         }
     }
@@ -123,11 +123,11 @@ final class Attachment implements AttachedVolume {
 
     @Override
     public void onRollCall(Runnable action) {
-        look = action;
+        clientCheck = action;
     }
 
     void callRoll() {
-        look.run();
+        clientCheck.run();
     }
 
     @Override

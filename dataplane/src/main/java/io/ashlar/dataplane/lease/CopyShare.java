@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class CopyShare {
 
-    private static final long LEAST = 64 << 10;
+    private static final long MIN_RATE = 64 << 10;
 
     private final long perVolume;
     private final AtomicLong share = new AtomicLong();
@@ -46,6 +46,6 @@ public final class CopyShare {
         long all = share.get();
         return all == 0
                 ? perVolume
-                : Math.min(perVolume, Math.max(LEAST, all / Math.max(1, copying.get())));
+                : Math.min(perVolume, Math.max(MIN_RATE, all / Math.max(1, copying.get())));
     }
 }

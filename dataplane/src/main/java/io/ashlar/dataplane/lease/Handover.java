@@ -18,7 +18,7 @@ import java.time.Duration;
 final class Handover {
 
     /** For a successor that has ended an epoch to serve before the clients look for themselves. */
-    private static final Duration PASS_ON = Duration.ofMillis(1500);
+    private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(1500);
 
     private final LeaseContext context;
     private final ServedEpoch epoch;
@@ -39,10 +39,10 @@ final class Handover {
     }
 
     void begin() {
-        context.release(epoch.volume(), epoch.number(), this::passOn);
+        context.release(epoch.volume(), epoch.number(), this::contactSuccessor);
     }
 
-    private void passOn() {
+    private void contactSuccessor() {
         if (!finished) { // else somebody else was first
             Reply<Route> reply = Reply.of(this::opened, (_, _) -> finish());
             context.forwarder().open(epoch.volume(), epoch.name(), successor, reply);
@@ -57,7 +57,7 @@ final class Handover {
 
     void epochEnded() {
         epoch.holdAttachments();
-        context.after(PASS_ON, this::finish);
+        context.after(SUCCESSOR_TIMEOUT, this::finish);
     }
 
     /** The successor serves, or does not take the volume: either way the clients look for it. */

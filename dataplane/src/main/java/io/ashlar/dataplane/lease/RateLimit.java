@@ -25,8 +25,8 @@ final class RateLimit {
 
     private long bytesPaidAt;
 
-    private long restedUntil;
-    private long rested;
+    private long throttledUntil;
+    private long throttledNanos;
 
     /** Nothing was asked for yet; time in nanoseconds of any monotonic clock. */
     RateLimit(VolumeLimits limits, long now) {
@@ -34,7 +34,7 @@ final class RateLimit {
         this.saved = Math.max(SLACK_NANOS, limits.burst().toNanos());
         this.requestsPaidAt = now;
         this.bytesPaidAt = now;
-        this.restedUntil = now;
+        this.throttledUntil = now;
     }
 
     /**
@@ -51,17 +51,17 @@ final class RateLimit {
                         limits.iops(),
                         now);
         bytesPaidAt = paid(bytesPaidAt, bytes, limits.bytesPerSecond(), now);
-        long rest = Math.max(requestsPaidAt - now, bytesPaidAt - now);
-        if (rest > 0) {
-            rested += rest - Math.max(0, restedUntil - now);
-            restedUntil = now + rest;
+        long delay = Math.max(requestsPaidAt - now, bytesPaidAt - now);
+        if (delay > 0) {
+            throttledNanos += delay - Math.max(0, throttledUntil - now);
+            throttledUntil = now + delay;
         }
-        return rest;
+        return delay;
     }
 
     /** For how many nanoseconds more was asked for than is allowed. */
-    long rested() {
-        return rested;
+    long throttledNanos() {
+        return throttledNanos;
     }
 
     /** Whoever asks for little saves for later, but not for ever. */

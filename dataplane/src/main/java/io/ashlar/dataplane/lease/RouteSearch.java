@@ -20,7 +20,7 @@ import java.util.Optional;
 final class RouteSearch {
 
     /** A holder that died is replaced within its session, and the takeover after it is short. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -29,7 +29,7 @@ final class RouteSearch {
     private final long publication;
     private final Reply<Route> reply;
     private boolean answered;
-    private boolean knocking;
+    private boolean contactingHolder;
     private ErrorCode code = ErrorCode.UNAVAILABLE;
     private String message = "the metadata group does not answer";
 
@@ -53,7 +53,7 @@ final class RouteSearch {
      * @param lost the route that the client had
      */
     void begin(Optional<Route> lost) {
-        context.after(PATIENCE, this::giveUp);
+        context.after(TIMEOUT, this::giveUp);
         if (!host.serving() && context.forwarder().reaches(host.id())) {
             context.forwarder().open(host.id(), orElse((why, text) -> here()));
             return;
@@ -105,20 +105,20 @@ final class RouteSearch {
 
     /** Knocks there, and does not wait for it: a holder that is gone answers nothing. */
     private void atHolder(String held) {
-        if (!knocking) {
-            knocking = true;
-            context.read(host.id(), view -> knock(held, view));
+        if (!contactingHolder) {
+            contactingHolder = true;
+            context.read(host.id(), view -> contactHolder(held, view));
         }
         later(ErrorCode.HELD, held);
     }
 
-    private void knock(String held, Optional<VolumeView> found) {
+    private void contactHolder(String held, Optional<VolumeView> found) {
         found.ifPresent(view -> missing = MissingMirrors.of(view));
         Optional<Holder> other =
                 found.flatMap(view -> view.volume().lease().holder())
                         .filter(holder -> !context.isSelf(holder.server()));
         if (answered || other.isEmpty()) {
-            knocking = false; // let go in between
+            contactingHolder = false; // let go in between
             return;
         }
         context.forwarder()
@@ -127,7 +127,7 @@ final class RouteSearch {
                         host.name(),
                         other.get().server(),
                         orElse((why, text) -> {
-                            knocking = false;
+                            contactingHolder = false;
                             message = held + "; " + text;
                         }));
     }
@@ -149,7 +149,7 @@ final class RouteSearch {
         failed(
                 code,
                 "volume '%s' is not served within %d s: %s"
-                        .formatted(host.name(), PATIENCE.toSeconds(), cause));
+                        .formatted(host.name(), TIMEOUT.toSeconds(), cause));
     }
 
     private void failed(ErrorCode why, String text) {
@@ -160,11 +160,11 @@ final class RouteSearch {
     }
 
     /** The list of the epoch does not have the client. The tables know whether that is behind. */
-    private void turnedAway(Otherwise otherwise) {
-        context.read(host.id(), view -> judge(view, otherwise));
+    private void notAdmitted(FailureHandler onFailure) {
+        context.read(host.id(), view -> checkPublication(view, onFailure));
     }
 
-    private void judge(Optional<VolumeView> view, Otherwise otherwise) {
+    private void checkPublication(Optional<VolumeView> view, FailureHandler onFailure) {
         String text = "volume '" + host.name() + "' is published to another node";
         if (view.map(now -> Admission.of(now.volume().publications()))
                 .filter(now -> now.refuses(publication))
@@ -173,15 +173,15 @@ final class RouteSearch {
             return;
         }
         view.ifPresent(host::behind);
-        otherwise.failed(ErrorCode.CONFLICT, text);
+        onFailure.failed(ErrorCode.CONFLICT, text);
     }
 
     /** What to do when a route is closed. */
-    private interface Otherwise {
+    private interface FailureHandler {
         void failed(ErrorCode code, String message);
     }
 
-    private Reply<Route> orElse(Otherwise otherwise) {
+    private Reply<Route> orElse(FailureHandler onFailure) {
         return new Reply<>() {
             @Override
             public void done(Route route) {
@@ -189,7 +189,7 @@ final class RouteSearch {
                     route.volume().detach(); // another was found first, or it is too late
                 } else if (!route.admission().admits(publication)) {
                     route.volume().detach();
-                    turnedAway(otherwise);
+                    notAdmitted(onFailure);
                 } else {
                     answered = true;
                     reply.done(route);
@@ -198,7 +198,7 @@ final class RouteSearch {
 
             @Override
             public void failed(ErrorCode why, String text) {
-                otherwise.failed(why, text);
+                onFailure.failed(why, text);
             }
         };
     }

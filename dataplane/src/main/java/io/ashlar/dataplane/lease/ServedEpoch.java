@@ -68,9 +68,9 @@ public final class ServedEpoch {
     private final VolumeCoordinator coordinator;
     private final ByteAccess bytes;
     private final CopyClaim copies;
-    private final Optional<Parentage> parentage;
+    private final Optional<CloneParent> cloneParent;
     private final Optional<RateLimit> limit;
-    private final CutOff cutOff = new CutOff();
+    private final IsolationTimer isolation = new IsolationTimer();
     private final Set<Attachment> attachments = new LinkedHashSet<>();
 
     /** Every mirror whose answers come here. */
@@ -86,7 +86,7 @@ public final class ServedEpoch {
     private boolean over;
 
     /** Whether a mirror was mended or brought back. */
-    private boolean mended;
+    private boolean repaired;
 
     /** Whether the report that the origin is copied is in flight. */
     private boolean reportingCopy;
@@ -108,7 +108,7 @@ public final class ServedEpoch {
         long now = context.now();
         row = view.volume();
         copies = new CopyClaim(local.copies(), now);
-        parentage = row.origin().map(context.port()::open).map(Parentage::new);
+        cloneParent = row.origin().map(context.port()::open).map(CloneParent::new);
         coordinator =
                 new VolumeCoordinator(
                         local.cluster(),
@@ -118,7 +118,7 @@ public final class ServedEpoch {
                         local.timing(),
                         copies.budget(),
                         new Port(),
-                        parentage.map(Parentage::origin));
+                        cloneParent.map(CloneParent::origin));
         bytes = new ByteAccess(coordinator, cipher);
         VolumeLimits limits = row.policy().limits();
         limit = limits.any() ? Optional.of(new RateLimit(limits, now)) : Optional.empty();
@@ -153,12 +153,12 @@ public final class ServedEpoch {
     /** How the volume stands, with this redundancy. */
     public VolumeReading reading(Redundancy redundancy) {
         return VolumeReading.of(
-                serving(), number(), redundancy, limit.map(RateLimit::rested).orElse(0L));
+                serving(), number(), redundancy, limit.map(RateLimit::throttledNanos).orElse(0L));
     }
 
     /** Whether a mirror got anything under it, or none needed anything. */
     boolean useful() {
-        return mended
+        return repaired
                 || (served && extents().allMatch(e -> e.inSync().size() == e.mirrors().size()));
     }
 
@@ -225,7 +225,7 @@ public final class ServedEpoch {
     void linked(ServerId server, boolean up) {
         if (coordinator.servers().contains(server)) {
             if (up) {
-                cutOff.over(); // while all is well nobody asks how it is
+                isolation.reset(); // while all is well nobody asks how it is
             }
             link(server, up);
         }
@@ -254,15 +254,15 @@ public final class ServedEpoch {
     }
 
     /** Whether no mirror has been reached for too long, though others may reach one. */
-    boolean staysCutOff(VolumeView view) {
-        return cutOff.lasts(coordinator.cutOff(view), context.local().timing(), context.now());
+    boolean staysIsolated(VolumeView view) {
+        return isolation.lasts(coordinator.cutOff(view), context.local().timing(), context.now());
     }
 
     // ---- plans and time ----
 
     void replanned(VolumeView view) {
         if (view.volume().origin().isPresent()) {
-            parentage.ifPresent(Parentage::look);
+            cloneParent.ifPresent(CloneParent::refresh);
         } else {
             guarded(this::standAlone);
         }
@@ -279,7 +279,7 @@ public final class ServedEpoch {
 
     /** Time has passed; to be called every 25 ms or so. */
     public void tick() {
-        guarded(this::goOn);
+        guarded(this::doTick);
     }
 
     /** Whether it only waits for its clients: a tick every half second is enough then. */
@@ -287,11 +287,11 @@ public final class ServedEpoch {
         return !attachments.isEmpty() && coordinator.quiescent() && !copying();
     }
 
-    private void goOn() {
+    private void doTick() {
         copies.renew(copying(), context.now());
         coordinator.tick();
         if (serving()) {
-            parentage.ifPresent(from -> from.tick(this::copyOfOrigin));
+            cloneParent.ifPresent(from -> from.tick(this::copyOfOrigin));
         }
         // A takeover may take longer than an idle lease is kept: what it is for begins after it.
         if (!served || !attachments.isEmpty() || copying() || coordinator.takingSnapshots()) {
@@ -303,7 +303,7 @@ public final class ServedEpoch {
 
     /** Whether it copies to its mirrors what nobody asked for. */
     private boolean copying() {
-        return coordinator.resyncing() || parentage.filter(Parentage::busy).isPresent();
+        return coordinator.resyncing() || cloneParent.filter(CloneParent::busy).isPresent();
     }
 
     private OriginCopy copyOfOrigin() {
@@ -330,7 +330,7 @@ public final class ServedEpoch {
 
     private void standAlone() {
         coordinator.standsAlone();
-        parentage.ifPresent(Parentage::close);
+        cloneParent.ifPresent(CloneParent::close);
     }
 
     /** Ends the epoch, unless it has ended. */
@@ -435,14 +435,14 @@ public final class ServedEpoch {
             over = true;
             watcher.ended(ServedEpoch.this, why);
             copies.renew(false, now());
-            parentage.ifPresent(Parentage::close);
+            cloneParent.ifPresent(CloneParent::close);
             mirrors.forEach(context.receivers()::remove);
             owner.ended(ServedEpoch.this);
         }
 
         @Override
         public void noted(Note note) {
-            mended |=
+            repaired |=
                     note instanceof Note.MemberAdded
                             || note instanceof Note.BlocksCopied
                             || note instanceof Note.BlockRepaired;

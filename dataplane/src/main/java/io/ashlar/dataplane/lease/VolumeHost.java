@@ -27,7 +27,7 @@ public final class VolumeHost {
     private final LeaseContext context;
     private final LeaseWatcher watcher;
     private final UnflushedWrites unflushedWrites = new UnflushedWrites();
-    private final CareBackoff careBackoff = new CareBackoff();
+    private final MaintenanceBackoff maintenanceBackoff = new MaintenanceBackoff();
 
     /** Clients that wait for a grant, a takeover or the end of a handover. */
     private final List<Reply<Route>> waiting = new ArrayList<>();
@@ -36,7 +36,7 @@ public final class VolumeHost {
     private String name;
 
     /** Whether the lease is wanted for the mirrors' sake only. */
-    private boolean caring;
+    private boolean maintenanceOnly;
 
     /** Whether it is there for clones only. */
     private boolean deleted;
@@ -48,7 +48,7 @@ public final class VolumeHost {
     private long usedEpoch;
 
     /** The lease is not asked for before then, because no mirror was reached from here. */
-    private long leftToOthersUntil;
+    private long yieldUntil;
 
     /** From the grant until the coordinator steps down. */
     private Optional<ServedEpoch> epoch = Optional.empty();
@@ -61,7 +61,7 @@ public final class VolumeHost {
         this.name = id.toString();
         this.context = context;
         this.watcher = watcher;
-        this.leftToOthersUntil = context.now();
+        this.yieldUntil = context.now();
     }
 
     /** What this server's clients of the volume have been acknowledged and not flushed. */
@@ -95,7 +95,7 @@ public final class VolumeHost {
      * with {@code HELD}.
      */
     public void attach(Reply<Route> reply) {
-        caring = false;
+        maintenanceOnly = false;
         if (deleted) {
             reply.failed(ErrorCode.NOT_FOUND, "volume '" + name + "' was deleted");
         } else if (serving()) {
@@ -124,8 +124,8 @@ public final class VolumeHost {
                             id,
                             context.onLoop(
                                     rows -> rows.flatMap(view -> view).ifPresent(this::behind)));
-        } else if (!acquiring && careBackoff.over(context.now())) {
-            caring = true;
+        } else if (!acquiring && maintenanceBackoff.over(context.now())) {
+            maintenanceOnly = true;
             acquire();
         }
     }
@@ -138,7 +138,7 @@ public final class VolumeHost {
         if (epoch.isPresent() || acquiring || handover.isPresent()) {
             return;
         }
-        if (leftToOthersUntil - context.now() > 0) {
+        if (yieldUntil - context.now() > 0) {
             fail(ErrorCode.HELD, "the mirrors of volume '" + name + "' are not reached from here");
             return;
         }
@@ -203,9 +203,9 @@ public final class VolumeHost {
             return;
         }
         ServedEpoch current = epoch.get();
-        if (current.staysCutOff(view)) {
+        if (current.staysIsolated(view)) {
             // This server would hold the lease for as long as it is alive, and serve nobody.
-            leftToOthersUntil = context.now() + CutOff.patience(context.local().timing());
+            yieldUntil = context.now() + IsolationTimer.timeout(context.local().timing());
             current.stepDown("none of its mirrors can be reached from here");
             return;
         }
@@ -259,10 +259,10 @@ public final class VolumeHost {
         @Override
         public void ended(ServedEpoch ended) {
             epoch = Optional.empty();
-            if (caring) {
-                careBackoff.ended(ended.useful(), context.now());
+            if (maintenanceOnly) {
+                maintenanceBackoff.ended(ended.useful(), context.now());
             }
-            caring = false;
+            maintenanceOnly = false;
             if (handover.isPresent()) {
                 handover.get().epochEnded();
                 return;

@@ -39,9 +39,9 @@ public final class Mirror {
     private final MirrorId id;
     private final Timing timing;
     private final MirrorPort port;
-    private final Journal journal;
-    private final Requests requests;
-    private final Promise promise;
+    private final JournalState journal;
+    private final RequestHandler requests;
+    private final ReadLease readLease;
 
     /** As the device has it; null while the device does not hold the mirror. */
     private @Nullable MirrorLabel label;
@@ -60,15 +60,15 @@ public final class Mirror {
             Standing standing,
             Position last,
             BlockSet stale,
-            boolean cut) {
+            boolean hasSnapshots) {
         this.id = id;
         this.timing = timing;
         this.port = port;
         this.label = label;
         this.standing = standing;
-        this.journal = new Journal(last, stale, cut);
-        this.promise = new Promise(port.now(), standing.maxTermNanos());
-        this.requests = new Requests(this, journal, port);
+        this.journal = new JournalState(last, stale, hasSnapshots);
+        this.readLease = new ReadLease(port.now(), standing.maxTermNanos());
+        this.requests = new RequestHandler(this, journal, port);
     }
 
     /** A mirror that recovery found on a device. */
@@ -128,7 +128,7 @@ public final class Mirror {
      * @param known to whoever made the list; others stay
      */
     public void keepSnapshots(Map<VolumeId, Set<SnapshotId>> listed, KnownIds known) {
-        if (label != null && journal.cut()) {
+        if (label != null && journal.hasSnapshots()) {
             Set<SnapshotId> keep = listed.getOrDefault(label.volume(), Set.of());
             port.submit(new StoreRequest.KeepSnapshots(keep, known), _ -> {});
         }
@@ -275,8 +275,8 @@ public final class Mirror {
         if (next == null || persisting) {
             return;
         }
-        if (next.epoch() > standing.accepted() && !promise.expired(port.now())) {
-            port.wakeAt(promise.until());
+        if (next.epoch() > standing.accepted() && !readLease.expired(port.now())) {
+            port.wakeAt(readLease.until());
             return;
         }
         if (!journal.drained()) {
@@ -365,16 +365,16 @@ public final class Mirror {
     }
 
     /** Grants a promise unless a higher epoch is waiting. */
-    boolean promise() {
+    boolean grantReadLease() {
         if (highestSeen() > session.epoch()) {
             return false;
         }
-        promise.grant(port.now(), timing.term());
+        readLease.grant(port.now(), timing.term());
         return true;
     }
 
-    void releasePromise() {
-        promise.release(port.now());
+    void releaseReadLease() {
+        readLease.release(port.now());
         admitIfDue();
     }
 

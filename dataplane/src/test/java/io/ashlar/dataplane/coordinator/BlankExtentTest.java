@@ -16,33 +16,33 @@ final class BlankExtentTest implements BlockSource {
     private static final List<Allocation> HOLE =
             List.of(new Allocation(1 << 20, Allocation.Kind.HOLE));
 
-    private final Stage stage = Stage.blank(Optional.empty());
+    private final CoordinatorFixture fixture = CoordinatorFixture.blank(Optional.empty());
 
-    private static List<Allocation> status(Stage of) {
+    private static List<Allocation> status(CoordinatorFixture of) {
         List<Allocation> runs = new ArrayList<>();
         of.bytes().allocation(0, 1 << 20, Reply.of(runs::addAll, (_, why) -> fail(why)));
         return runs;
     }
 
     @Test
-    void itIsOneHoleUntilAWriteIsAskedFor() {
-        assertEquals(HOLE, status(stage));
-        stage.write(0, 1);
-        assertEquals(List.of(), status(stage));
+    void theExtentIsOneHoleUntilAWriteIsSubmitted() {
+        assertEquals(HOLE, status(fixture));
+        fixture.write(0, 1);
+        assertEquals(List.of(), status(fixture));
     }
 
     @Test
     void aLaterCoordinatorIsRuledOutFirst() {
-        stage.freeze(1000);
-        List<Allocation> runs = status(stage);
+        fixture.freeze(1000);
+        List<Allocation> runs = status(fixture);
         assertEquals(List.of(), runs);
-        stage.pass(0);
+        fixture.pass(0);
         assertEquals(HOLE, runs);
     }
 
     @Test
     void aCloneWaitsForItsOrigin() {
-        assertEquals(List.of(), status(Stage.blank(Optional.of(this))));
+        assertEquals(List.of(), status(CoordinatorFixture.blank(Optional.of(this))));
     }
 
     // ---- BlockSource: an origin that does not answer ----

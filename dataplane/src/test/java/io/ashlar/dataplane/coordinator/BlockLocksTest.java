@@ -13,14 +13,14 @@ final class BlockLocksTest {
     private final List<BlockLocks.Held> held = new ArrayList<>();
 
     @Test
-    void whatDoesNotTouchAHeldBlockPasses() {
+    void aRequestForUnlockedBlocksRunsAtOnce() {
         locks.hold(4, 6, held::add);
         locks.pass(6, 8, () -> order.add("beside"));
         assertEquals(List.of("beside"), order);
     }
 
     @Test
-    void whatTouchesAHeldBlockWaitsForItsRelease() {
+    void aRequestForALockedBlockWaitsForItsRelease() {
         locks.hold(5, 8, held::add);
         locks.pass(7, 9, () -> order.add("over"));
         assertEquals(List.of(), order);
@@ -39,7 +39,7 @@ final class BlockLocksTest {
     }
 
     @Test
-    void aWaitingChangeMayHoldAgain() {
+    void aWaitingChangeMayTakeTheLockAgain() {
         locks.hold(5, 6, held::add);
         locks.hold(5, 6, held::add);
         locks.pass(5, 6, () -> order.add("last"));
@@ -50,7 +50,7 @@ final class BlockLocksTest {
     }
 
     @Test
-    void aReadWaitsForWhatCameBeforeAndForNothingLater() {
+    void aReadWaitsOnlyForEarlierChanges() {
         locks.hold(5, 6, held::add);
         locks.pass(5, 7, () -> order.add("change"));
         locks.read(6, 9, () -> order.add("read"));
@@ -70,7 +70,7 @@ final class BlockLocksTest {
 
     /** A mirror on this server may answer at once, before all that waits was looked at. */
     @Test
-    void whatIsReleasedMeanwhileLetsNothingOvertake() {
+    void aNestedReleasePreservesTheOrder() {
         locks.hold(1, 9, held::add);
         locks.hold(
                 2,

@@ -155,7 +155,7 @@ final class BranchPointTest implements CoordinatorPort {
 
     /** With a seq it would be the clone's own, and read as zeros. */
     @Test
-    void whatTheChosenMirrorOfACloneNeverHadComesFromTheOriginAgain() {
+    void blocksMissingOnAClonesChosenMirrorAreReadFromTheOrigin() {
         origin = Optional.of(new InheritanceTest());
         stale.add(new BlockRange(7, 1));
         assertEquals(1, beginsAt(new Position(1, 4), List.of(new EpochStart(1, 1))));

@@ -132,7 +132,7 @@ class ChangedSinceTest {
     }
 
     @Test
-    void importedTablesDoNotVouchForTheTimeAfterTheirExport() {
+    void importedTablesDoNotCoverTheTimeAfterTheirExport() {
         activate(0, true);
         write(10);
         TableRow exported = new TableRow.Extent(row());

@@ -39,7 +39,7 @@ final class CopyBudgetTest {
 
     /** A volume of 64 TiB has 4096 extents, and each may have to be copied. */
     @Test
-    void whatIsUnderWayDoesNotGrowWithTheNumberOfResyncs() {
+    void bytesInFlightDoNotGrowWithTheNumberOfResyncs() {
         CopyBudget budget = new CopyBudget(10 << 20, 0);
         budget.others(3);
         for (int resyncs = 1; resyncs <= 4093; resyncs++) {

@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
-import static io.ashlar.dataplane.coordinator.Stage.only;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.only;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
@@ -35,7 +35,7 @@ final class DeletionDuringResyncTest {
                     new byte[] {PageImage.HOLE},
                     Payload.zeros(0));
 
-    private final Stage stage = new Stage(List.of(A), 1L << 40, 1L << 40);
+    private final CoordinatorFixture stage = new CoordinatorFixture(List.of(A), 1L << 40, 1L << 40);
 
     @BeforeEach
     void theVolumeHasSnapshots() {

@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
-import static io.ashlar.dataplane.coordinator.Stage.only;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.only;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -35,46 +35,46 @@ final class HungDisksTest {
 
     @Test
     void aReadGoesToAnotherMirrorAndTheNextGoThereAtOnce() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY);
-        List<Payload> answer = stage.read(7);
-        only(stage.taken(A), MirrorRequest.Read.class);
-        stage.taken(B);
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+        List<Payload> answer = fixture.read(7);
+        only(fixture.taken(A), MirrorRequest.Read.class);
+        fixture.taken(B);
 
-        stage.pass(1100);
-        var again = only(stage.taken(B), MirrorRequest.Read.class);
-        stage.reply(B, new MirrorReply.Blocks(again.id(), Payload.zeros(1)));
+        fixture.pass(1100);
+        var again = only(fixture.taken(B), MirrorRequest.Read.class);
+        fixture.reply(B, new MirrorReply.Blocks(again.id(), Payload.zeros(1)));
         assertEquals(1, answer.size());
 
-        stage.read(8);
-        var next = only(stage.taken(B), MirrorRequest.Read.class);
-        stage.reply(B, new MirrorReply.Blocks(next.id(), Payload.zeros(1)));
-        stage.pass(5000); // it may be well again
-        stage.read(9);
-        only(stage.taken(A), MirrorRequest.Read.class);
+        fixture.read(8);
+        var next = only(fixture.taken(B), MirrorRequest.Read.class);
+        fixture.reply(B, new MirrorReply.Blocks(next.id(), Payload.zeros(1)));
+        fixture.pass(5000); // it may be well again
+        fixture.read(9);
+        only(fixture.taken(A), MirrorRequest.Read.class);
     }
 
     /** The write waits for the page, the page for the disk. */
     @Test
     void aWriteDoesNotWaitForACopyThatWaitsForADisk() {
-        Stage stage = new Stage(List.of(A), PLENTY, PLENTY);
-        stage.pass(50);
-        stage.startCopying(block(600));
-        only(stage.taken(A), MirrorRequest.ReadImage.class);
-        stage.write(601, 1);
-        assertEquals(List.of(), stage.writesTo(A));
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A), PLENTY, PLENTY);
+        fixture.pass(50);
+        fixture.startCopying(block(600));
+        only(fixture.taken(A), MirrorRequest.ReadImage.class);
+        fixture.write(601, 1);
+        assertEquals(List.of(), fixture.writesTo(A));
 
-        stage.pass(1100);
-        assertEquals(List.of(601L), stage.writesTo(A));
+        fixture.pass(1100);
+        assertEquals(List.of(601L), fixture.writesTo(A));
     }
 
     /** What it has to sync may be gigabytes, or its disk may sync no more. */
     @Test
     void aFlushDoesNotWaitForAMirrorThatHasYetToSyncWhatWasCopied() {
-        Stage stage = new Stage(List.of(A), PLENTY, PLENTY);
-        stage.pass(50);
-        stage.startCopying(block(600));
-        var read = only(stage.taken(A), MirrorRequest.ReadImage.class);
-        stage.reply(
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A), PLENTY, PLENTY);
+        fixture.pass(50);
+        fixture.startCopying(block(600));
+        var read = only(fixture.taken(A), MirrorRequest.ReadImage.class);
+        fixture.reply(
                 A,
                 new MirrorReply.Image(
                         read.id(),
@@ -84,28 +84,28 @@ final class HungDisksTest {
                                 new long[] {9},
                                 new byte[] {PageImage.HOLE},
                                 Payload.zeros(0))));
-        var copy = only(stage.taken(B), MirrorRequest.CopyPage.class);
-        stage.reply(B, new MirrorReply.Copied(copy.id()));
-        stage.pass(50);
+        var copy = only(fixture.taken(B), MirrorRequest.CopyPage.class);
+        fixture.reply(B, new MirrorReply.Copied(copy.id()));
+        fixture.pass(50);
 
-        var sync = only(stage.taken(B), MirrorRequest.Flush.class);
+        var sync = only(fixture.taken(B), MirrorRequest.Flush.class);
 
-        Stage.Outcome flush = stage.writeThrough(3);
-        stage.written(A);
-        var atA = only(stage.taken(A), MirrorRequest.Flush.class);
-        stage.reply(A, new MirrorReply.Flushed(atA.id()));
+        CoordinatorFixture.Outcome flush = fixture.writeThrough(3);
+        fixture.written(A);
+        var atA = only(fixture.taken(A), MirrorRequest.Flush.class);
+        fixture.reply(A, new MirrorReply.Flushed(atA.id()));
         assertEquals("done", flush.toString());
 
-        stage.reply(B, new MirrorReply.Flushed(sync.id()));
-        only(stage.taken(B), MirrorRequest.JoinReady.class);
+        fixture.reply(B, new MirrorReply.Flushed(sync.id()));
+        only(fixture.taken(B), MirrorRequest.JoinReady.class);
     }
 
     /** B lacks the last change of the epoch before, and its disk hangs when that is brought. */
     @Test
-    void aTakeoverGoesOnWithoutAMirrorThatCannotBeRolledForward() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY, 8);
-        var tail = only(stage.taken(A), MirrorRequest.ReadTail.class);
-        stage.reply(
+    void aTakeoverExcludesAMirrorThatCannotBeRolledForward() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY, 8);
+        var tail = only(fixture.taken(A), MirrorRequest.ReadTail.class);
+        fixture.reply(
                 A,
                 new MirrorReply.Tail(
                         tail.id(),
@@ -114,22 +114,22 @@ final class HungDisksTest {
                                         new Position(1, 9),
                                         new Change.Zero(new BlockRange(0, 1), true),
                                         0))));
-        only(stage.taken(B), MirrorRequest.Write.class);
-        assertEquals(List.of(), stage.proposals());
+        only(fixture.taken(B), MirrorRequest.Write.class);
+        assertEquals(List.of(), fixture.proposals());
 
-        stage.pass(5200);
-        var activate = assertInstanceOf(Command.Activate.class, stage.proposals().getFirst());
+        fixture.pass(5200);
+        var activate = assertInstanceOf(Command.Activate.class, fixture.proposals().getFirst());
         assertEquals(List.of(A), activate.keep());
         assertEquals(10, activate.firstSeq());
     }
 
     /** B's last change is nowhere else, so nobody was told that it is there. */
     @Test
-    void aTakeoverGoesOnWithoutAMirrorThatDoesNotGiveItsLastChange() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY, 10);
-        only(stage.taken(B), MirrorRequest.ReadTail.class);
-        stage.pass(5200);
-        var activate = assertInstanceOf(Command.Activate.class, stage.proposals().getFirst());
+    void aTakeoverExcludesAMirrorThatDoesNotSendItsTail() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY, 10);
+        only(fixture.taken(B), MirrorRequest.ReadTail.class);
+        fixture.pass(5200);
+        var activate = assertInstanceOf(Command.Activate.class, fixture.proposals().getFirst());
         assertEquals(List.of(A), activate.keep());
         assertEquals(10, activate.firstSeq());
     }

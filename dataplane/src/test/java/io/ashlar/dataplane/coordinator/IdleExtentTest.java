@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
-import static io.ashlar.dataplane.coordinator.Stage.only;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.only;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -18,60 +18,60 @@ import org.junit.jupiter.api.Test;
 final class IdleExtentTest {
     private static final long PLENTY = 1L << 40;
 
-    private final Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY);
+    private final CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
 
     @BeforeEach
     void fallIdle() {
-        stage.pass(3500);
-        stage.asks();
-        stage.taken(A);
-        stage.proposals().clear();
+        fixture.pass(3500);
+        fixture.asks();
+        fixture.taken(A);
+        fixture.proposals().clear();
     }
 
     @Test
-    void itsMirrorsAreAskedEveryFourSeconds() {
-        stage.pass(40_000);
-        assertEquals(2 * 10, stage.asks());
+    void mirrorsArePolledEveryFourSeconds() {
+        fixture.pass(40_000);
+        assertEquals(2 * 10, fixture.asks());
     }
 
     @Test
-    void aReadWaitsForNewPromises() {
-        List<Payload> read = stage.read(0);
-        assertEquals(2, stage.asks(), "at once, beside the read");
-        long id = only(stage.taken(A), MirrorRequest.Read.class).id();
-        stage.reply(A, new MirrorReply.Blocks(id, Payload.zeros(1)));
+    void aReadWaitsForNewReadLeases() {
+        List<Payload> read = fixture.read(0);
+        assertEquals(2, fixture.asks(), "at once, beside the read");
+        long id = only(fixture.taken(A), MirrorRequest.Read.class).id();
+        fixture.reply(A, new MirrorReply.Blocks(id, Payload.zeros(1)));
         assertEquals(List.of(), read);
 
-        stage.pass(0);
+        fixture.pass(0);
         assertEquals(List.of(Payload.zeros(1)), read);
     }
 
     @Test
     void aWriteIsRefusedIfOthersFilledADeviceMeanwhile() {
-        stage.room(B, 0);
-        Stage.Outcome write = stage.write(0, 1);
-        stage.pass(0);
+        fixture.room(B, 0);
+        CoordinatorFixture.Outcome write = fixture.write(0, 1);
+        fixture.pass(0);
 
         assertEquals("NO_SPACE", write.toString());
-        assertEquals(List.of(), stage.writesTo(A));
+        assertEquals(List.of(), fixture.writesTo(A));
     }
 
     @Test
-    void aMirrorWhoseLinkBreaksLeavesAsSoonAsEver() {
-        stage.linkBreaks(B);
-        stage.pass(250);
-        assertInstanceOf(Command.RemoveMember.class, stage.proposals().getFirst());
+    void aMirrorWhoseLinkBreaksIsRemovedWithoutExtraDelay() {
+        fixture.linkBreaks(B);
+        fixture.pass(250);
+        assertInstanceOf(Command.RemoveMember.class, fixture.proposals().getFirst());
     }
 
     @Test
     void aSilentMirrorStaysUntilAClientWaitsForIt() {
-        stage.dies(B);
-        stage.pass(3000);
-        assertEquals(List.of(), stage.proposals());
+        fixture.dies(B);
+        fixture.pass(3000);
+        assertEquals(List.of(), fixture.proposals());
 
-        stage.write(0, 1);
-        stage.pass(50);
-        assertInstanceOf(Command.RemoveMember.class, stage.proposals().getFirst());
-        assertEquals(List.of(0L), stage.writesTo(A));
+        fixture.write(0, 1);
+        fixture.pass(50);
+        assertInstanceOf(Command.RemoveMember.class, fixture.proposals().getFirst());
+        assertEquals(List.of(0L), fixture.writesTo(A));
     }
 }

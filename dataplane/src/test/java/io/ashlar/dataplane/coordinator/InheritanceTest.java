@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
@@ -23,7 +23,7 @@ final class InheritanceTest implements BlockSource {
     private static final byte INHERITED = 7;
     private static final byte OWN = 9;
 
-    private final Stage stage = Stage.cloneOf(this);
+    private final CoordinatorFixture fixture = CoordinatorFixture.cloneOf(this);
 
     @Override
     public void read(long first, int count, Reply<Payload> reply) {
@@ -51,15 +51,15 @@ final class InheritanceTest implements BlockSource {
 
     /** A mirror lists what it has ever changed. */
     private void lists(MirrorId mirror, BlockSet changed) {
-        var list = Stage.only(stage.taken(mirror), MirrorRequest.ListChanged.class);
+        var list = CoordinatorFixture.only(fixture.taken(mirror), MirrorRequest.ListChanged.class);
         assertEquals(0, list.after());
-        stage.reply(mirror, new MirrorReply.Changed(list.id(), changed));
+        fixture.reply(mirror, new MirrorReply.Changed(list.id(), changed));
     }
 
     /** The one read that A was sent is answered with its own content. */
     private void answers() {
-        var read = Stage.only(stage.taken(A), MirrorRequest.Read.class);
-        stage.reply(A, new MirrorReply.Blocks(read.id(), filled(read.range().count(), OWN)));
+        var read = CoordinatorFixture.only(fixture.taken(A), MirrorRequest.Read.class);
+        fixture.reply(A, new MirrorReply.Blocks(read.id(), filled(read.range().count(), OWN)));
     }
 
     private static String told(List<Payload> answers) {
@@ -74,58 +74,58 @@ final class InheritanceTest implements BlockSource {
 
     @Test
     void readsWaitUntilAllMembersHaveListedWhatTheyChanged() {
-        List<Payload> answer = stage.read(3);
-        stage.pass(25);
+        List<Payload> answer = fixture.read(3);
+        fixture.pass(25);
         lists(A, blocks());
         assertEquals("", told(answer));
         lists(B, blocks());
-        stage.pass(25);
+        fixture.pass(25);
         assertEquals("7", told(answer));
     }
 
     @Test
-    void aReadPutsTogetherWhatIsInheritedAndWhatIsNot() {
-        stage.pass(25);
+    void aReadMergesInheritedAndOwnBlocks() {
+        fixture.pass(25);
         lists(A, blocks(new BlockRange(4, 2)));
         lists(B, blocks(new BlockRange(4, 2)));
-        List<Payload> answer = stage.read(3, 4);
+        List<Payload> answer = fixture.read(3, 4);
         answers();
         assertEquals("7997", told(answer));
     }
 
     @Test
-    void whatOnlyOneMemberListsIsLostThereAndWasNeverChanged() {
-        stage.pass(25);
+    void aBlockListedByOnlyOneMemberIsStillInherited() {
+        fixture.pass(25);
         lists(A, blocks(new BlockRange(0, 256)));
         lists(B, blocks(new BlockRange(4, 1)));
-        List<Payload> answer = stage.read(3, 2);
+        List<Payload> answer = fixture.read(3, 2);
         answers();
         assertEquals("79", told(answer));
     }
 
     @Test
-    void whatIsWrittenIsInheritedNoMoreAndNeitherIsWhatIsTrimmed() {
-        stage.pass(25);
+    void writtenAndTrimmedBlocksAreNoLongerInherited() {
+        fixture.pass(25);
         lists(A, blocks());
         lists(B, blocks());
-        stage.write(0, 1);
-        Stage.Outcome last = stage.trim(2, 1);
-        stage.written(A);
-        stage.written(B);
+        fixture.write(0, 1);
+        CoordinatorFixture.Outcome last = fixture.trim(2, 1);
+        fixture.written(A);
+        fixture.written(B);
         assertEquals("done", last.toString());
-        stage.taken(A);
-        List<Payload> answer = stage.read(0, 4);
+        fixture.taken(A);
+        List<Payload> answer = fixture.read(0, 4);
         answers();
         assertEquals("9797", told(answer));
     }
 
     @Test
-    void aVolumeThatStandsAloneAsksItsMirrorsOnly() {
-        stage.pass(25);
+    void aFlattenedCloneReadsOnlyFromItsMirrors() {
+        fixture.pass(25);
         lists(A, blocks());
         lists(B, blocks());
-        stage.standsAlone();
-        List<Payload> answer = stage.read(0);
+        fixture.standsAlone();
+        List<Payload> answer = fixture.read(0);
         answers();
         assertEquals("9", told(answer));
     }

@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
-import static io.ashlar.dataplane.coordinator.Stage.only;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.only;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.block.BlockRange;
@@ -23,28 +23,28 @@ final class JoiningTest {
      * A lacks such a change, the next takeover would take A for one that has lost it (H24).
      */
     @Test
-    void aMirrorJoinsWhenAllFromBeforeItsCopyIsCommitted() {
-        Stage stage = new Stage(List.of(A), 1L << 40, 1L << 40);
+    void aMirrorJoinsOnceWritesFromBeforeItsResyncAreCommitted() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A), 1L << 40, 1L << 40);
         long written = Blocks.PER_PAGE;
-        stage.pass(50);
-        stage.write(written, 1);
+        fixture.pass(50);
+        fixture.write(written, 1);
         BlockSet changed = new BlockSet();
         changed.add(new BlockRange(0, 1));
-        stage.startCopying(changed);
-        stage.write(written, 1); // B has this one, and needs no copy of the block
+        fixture.startCopying(changed);
+        fixture.write(written, 1); // B has this one, and needs no copy of the block
 
-        var read = only(stage.taken(A), MirrorRequest.ReadImage.class);
-        stage.reply(A, new MirrorReply.Image(read.id(), hole()));
-        var copy = only(stage.taken(B), MirrorRequest.CopyPage.class);
-        stage.reply(B, new MirrorReply.Copied(copy.id()));
-        stage.pass(50);
-        stage.reply(B, new MirrorReply.Written(11, 1L << 40));
-        assertEquals(List.of(), stage.taken(B));
+        var read = only(fixture.taken(A), MirrorRequest.ReadImage.class);
+        fixture.reply(A, new MirrorReply.Image(read.id(), hole()));
+        var copy = only(fixture.taken(B), MirrorRequest.CopyPage.class);
+        fixture.reply(B, new MirrorReply.Copied(copy.id()));
+        fixture.pass(50);
+        fixture.reply(B, new MirrorReply.Written(11, 1L << 40));
+        assertEquals(List.of(), fixture.taken(B));
 
-        stage.reply(A, new MirrorReply.Written(10, 1L << 40));
-        var sync = only(stage.taken(B), MirrorRequest.Flush.class);
-        stage.reply(B, new MirrorReply.Flushed(sync.id()));
-        only(stage.taken(B), MirrorRequest.JoinReady.class);
+        fixture.reply(A, new MirrorReply.Written(10, 1L << 40));
+        var sync = only(fixture.taken(B), MirrorRequest.Flush.class);
+        fixture.reply(B, new MirrorReply.Flushed(sync.id()));
+        only(fixture.taken(B), MirrorRequest.JoinReady.class);
     }
 
     private static PageImage hole() {

@@ -20,7 +20,7 @@ final class LayoutTest {
             long count = 1L + random.nextInt(5000);
             int longest = 1 + random.nextInt(600);
             long at = 0;
-            for (Layout.Piece piece : layout.cut(first, count, longest)) {
+            for (Layout.Piece piece : layout.split(first, count, longest)) {
                 assertEquals(at, piece.at());
                 assertEquals(first + at, piece.extent() * EXTENT_BLOCKS + piece.range().first());
                 assertTrue(piece.range().count() <= longest);
@@ -32,7 +32,7 @@ final class LayoutTest {
     }
 
     @Test
-    void theLastExtentHasWhatIsLeft() {
+    void theLastExtentHasTheRemainingBlocks() {
         long size = (EXTENT_BLOCKS + 10) * 4096 - 512;
         assertEquals(EXTENT_BLOCKS, layout.blocksOf(0, size));
         assertEquals(10, layout.blocksOf(1, size));

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Only a client's flush reports lost writes (P5). The volume is a clone of an empty snapshot. */
 final class LossReportTest implements BlockSource {
 
-    private final Stage stage = Stage.cloneAfterLoss(this);
+    private final CoordinatorFixture fixture = CoordinatorFixture.cloneAfterLoss(this);
 
     @Override
     public void read(long first, int count, Reply<Payload> reply) {
@@ -38,9 +38,9 @@ final class LossReportTest implements BlockSource {
     /** Both mirrors answer every request, for a few rounds. */
     private void serve() {
         for (int round = 0; round < 8; round++) {
-            stage.pass(25);
+            fixture.pass(25);
             for (MirrorId mirror : List.of(A, B)) {
-                stage.taken(mirror).forEach(request -> answer(mirror, request));
+                fixture.taken(mirror).forEach(request -> answer(mirror, request));
             }
         }
     }
@@ -48,27 +48,27 @@ final class LossReportTest implements BlockSource {
     private void answer(MirrorId mirror, MirrorRequest request) {
         switch (request) {
             case MirrorRequest.ListChanged list ->
-                    stage.reply(mirror, new MirrorReply.Changed(list.id(), new BlockSet()));
+                    fixture.reply(mirror, new MirrorReply.Changed(list.id(), new BlockSet()));
             case MirrorRequest.ListCuts list ->
-                    stage.reply(mirror, new MirrorReply.Cuts(list.id(), List.of(), 0));
+                    fixture.reply(mirror, new MirrorReply.Cuts(list.id(), List.of(), 0));
             case MirrorRequest.Write write ->
-                    stage.reply(
+                    fixture.reply(
                             mirror,
                             new MirrorReply.Written(write.record().position().seq(), 1L << 40));
             case MirrorRequest.Flush flush ->
-                    stage.reply(mirror, new MirrorReply.Flushed(flush.id()));
+                    fixture.reply(mirror, new MirrorReply.Flushed(flush.id()));
             default -> {}
         }
     }
 
     private boolean recordedAsReported() {
-        stage.pass(70_000);
-        return stage.proposals().stream().anyMatch(Command.RecordLossTold.class::isInstance);
+        fixture.pass(70_000);
+        return fixture.proposals().stream().anyMatch(Command.RecordLossTold.class::isInstance);
     }
 
     @Test
     void aClientsFlushReportsTheLoss() {
-        Stage.Outcome flush = stage.flush();
+        CoordinatorFixture.Outcome flush = fixture.flush();
         serve();
 
         assertEquals("done", flush.toString());
@@ -78,8 +78,8 @@ final class LossReportTest implements BlockSource {
     @Test
     void theCopyOfTheOriginDoesNot() {
         AtomicBoolean copied = new AtomicBoolean();
-        CopyBudget budget = new CopyBudget(1 << 30, stage.now());
-        new OriginCopy(stage.bytes(), Blocks.SIZE, budget, stage::now, () -> copied.set(true))
+        CopyBudget budget = new CopyBudget(1 << 30, fixture.now());
+        new OriginCopy(fixture.bytes(), Blocks.SIZE, budget, fixture::now, () -> copied.set(true))
                 .tick();
         serve();
 
@@ -89,16 +89,16 @@ final class LossReportTest implements BlockSource {
 
     @Test
     void aSnapshotDoesNot() {
-        stage.plan(new SnapshotId(4));
+        fixture.plan(new SnapshotId(4));
         serve();
 
-        assertInstanceOf(Command.SnapshotTaken.class, stage.told().getFirst());
+        assertInstanceOf(Command.SnapshotTaken.class, fixture.told().getFirst());
         assertFalse(recordedAsReported());
     }
 
     @Test
     void aWriteWithFuaDoesNot() {
-        Stage.Outcome write = stage.writeThrough(0);
+        CoordinatorFixture.Outcome write = fixture.writeThrough(0);
         serve();
 
         assertEquals("done", write.toString());

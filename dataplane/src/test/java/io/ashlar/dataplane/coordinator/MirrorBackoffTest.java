@@ -14,7 +14,7 @@ class MirrorBackoffTest {
 
     /** A link that breaks every second: clients wait at each break. */
     @Test
-    void whatGoesWrongEachSecondIsSoonLeftAloneForLong() {
+    void repeatedFailuresSoonReachALongBackoff() {
         MirrorBackoff backoff = new MirrorBackoff(Duration.ofSeconds(1), Duration.ofSeconds(10));
         long now = 0;
         int breaks = 0;

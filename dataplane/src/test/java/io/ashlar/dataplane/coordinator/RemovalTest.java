@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.metadata.api.Command;
@@ -18,25 +18,25 @@ final class RemovalTest {
      * have lost its device meanwhile: alone in the set it would be the end of the volume.
      */
     @Test
-    void nobodyLeavesBeforeTheOthersWereHeardAgainAfterASleep() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY);
-        stage.write(0, 1);
-        stage.written(A);
-        stage.freeze(6000);
-        stage.pass(0);
-        assertEquals(List.of(), removals(stage));
-        stage.written(B);
-        stage.pass(100);
-        assertEquals(List.of(), removals(stage));
+    void afterAPauseNoMirrorIsRemovedUntilAnotherReplies() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+        fixture.write(0, 1);
+        fixture.written(A);
+        fixture.freeze(6000);
+        fixture.pass(0);
+        assertEquals(List.of(), removals(fixture));
+        fixture.written(B);
+        fixture.pass(100);
+        assertEquals(List.of(), removals(fixture));
     }
 
     @Test
     void aSlowMirrorLeavesOnceTheOthersHaveEverything() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY);
-        stage.write(0, 1);
-        stage.written(A);
-        stage.pass(6000);
-        assertEquals(List.of(B), removals(stage).stream().map(r -> r.mirror()).toList());
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+        fixture.write(0, 1);
+        fixture.written(A);
+        fixture.pass(6000);
+        assertEquals(List.of(B), removals(fixture).stream().map(r -> r.mirror()).toList());
     }
 
     /**
@@ -44,58 +44,58 @@ final class RemovalTest {
      * from one that is well, but by asking it. Without the first the volume would be lost.
      */
     @Test
-    void nobodyLeavesOnAWordThatIsOlderThanTheReason() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY);
-        stage.pass(500);
-        stage.linkBreaks(B);
-        stage.dies(A);
-        stage.pass(250);
-        assertEquals(List.of(), removals(stage));
-        stage.lives(A);
-        stage.pass(250);
-        assertEquals(List.of(B), removals(stage).stream().map(r -> r.mirror()).toList());
+    void aRemovalNeedsAReplyNewerThanItsCause() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+        fixture.pass(500);
+        fixture.linkBreaks(B);
+        fixture.dies(A);
+        fixture.pass(250);
+        assertEquals(List.of(), removals(fixture));
+        fixture.lives(A);
+        fixture.pass(250);
+        assertEquals(List.of(B), removals(fixture).stream().map(r -> r.mirror()).toList());
     }
 
     /** At every look a write is under way to the other one, which has it a moment later. */
     @Test
-    void oneThatIsGoneLeavesAlsoWhileClientsWrite() {
-        Stage stage = new Stage(List.of(A, B), PLENTY, PLENTY);
-        stage.linkBreaks(B);
-        stage.dies(A);
-        stage.pass(250);
-        stage.lives(A);
-        stage.writes(A);
+    void anUnreachableMirrorIsRemovedWhileClientsWrite() {
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+        fixture.linkBreaks(B);
+        fixture.dies(A);
+        fixture.pass(250);
+        fixture.lives(A);
+        fixture.writes(A);
         for (int block = 0; block < 100; block++) {
-            stage.write(block, 1);
-            stage.freeze(25);
-            stage.pass(0);
+            fixture.write(block, 1);
+            fixture.freeze(25);
+            fixture.pass(0);
         }
-        assertEquals(List.of(B), removals(stage).stream().map(r -> r.mirror()).toList());
+        assertEquals(List.of(B), removals(fixture).stream().map(r -> r.mirror()).toList());
     }
 
     @Test
-    void aRetiringMirrorLeavesThoughAWriteIsAlwaysUnderWay() {
-        Stage stage = Stage.retiringB();
+    void aRetiringMirrorLeavesThoughAWriteIsAlwaysInFlight() {
+        CoordinatorFixture fixture = CoordinatorFixture.retiringB();
         for (int block = 1; block < 100; block++) {
-            stage.written(A);
-            stage.written(B);
-            stage.write(block, 1);
-            stage.pass(25);
+            fixture.written(A);
+            fixture.written(B);
+            fixture.write(block, 1);
+            fixture.pass(25);
         }
-        assertEquals(List.of(B), removals(stage).stream().map(r -> r.mirror()).toList());
+        assertEquals(List.of(B), removals(fixture).stream().map(r -> r.mirror()).toList());
     }
 
     @Test
     void aRetiringMirrorStaysWhileTheOtherLags() {
-        Stage stage = Stage.retiringB();
-        stage.written(B);
-        stage.freeze(2000);
-        stage.pass(500);
-        assertEquals(List.of(), removals(stage));
+        CoordinatorFixture fixture = CoordinatorFixture.retiringB();
+        fixture.written(B);
+        fixture.freeze(2000);
+        fixture.pass(500);
+        assertEquals(List.of(), removals(fixture));
     }
 
-    private static List<Command.RemoveMember> removals(Stage stage) {
-        return stage.proposals().stream()
+    private static List<Command.RemoveMember> removals(CoordinatorFixture fixture) {
+        return fixture.proposals().stream()
                 .filter(Command.RemoveMember.class::isInstance)
                 .map(Command.RemoveMember.class::cast)
                 .toList();

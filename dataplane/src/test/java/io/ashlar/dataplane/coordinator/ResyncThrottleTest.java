@@ -13,7 +13,7 @@ class ResyncThrottleTest {
     private final ResyncThrottle throttle = new ResyncThrottle();
 
     @Test
-    void copiesPagesSideBySideWhileNobodyAsks() {
+    void copiesPagesInParallelWhileClientsAreIdle() {
         assertTrue(throttle.mayBegin(0, 0));
         throttle.begins(0);
         assertTrue(throttle.mayBegin(3, 0));
@@ -24,7 +24,7 @@ class ResyncThrottleTest {
     }
 
     @Test
-    void restsAsLongAsItCopiedWhileClientsAsk() {
+    void pausesAsLongAsItCopiedWhileClientsAreActive() {
         throttle.asked(0);
         assertTrue(throttle.mayBegin(0, 0));
         assertTrue(throttle.blocks(0) < 256);
@@ -36,7 +36,7 @@ class ResyncThrottleTest {
     }
 
     @Test
-    void goesOnAtFullSpeedSoonAfterTheLastRequest() {
+    void resumesFullSpeedSoonAfterTheLastRequest() {
         throttle.asked(0);
         throttle.begins(0);
         throttle.ended(400 * MILLI);

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,103 +21,103 @@ import org.junit.jupiter.api.Test;
 final class RollbackTest {
     @Test
     void aTakeoverWaitsForAMirrorThatHasTheFlushedData() {
-        Stage stage = Stage.flushedThrough(9, 4, 9);
-        stage.linkReturns(A);
-        stage.pass(10_000);
-        assertEquals(List.of(), stage.proposals());
+        CoordinatorFixture fixture = CoordinatorFixture.flushedThrough(9, 4, 9);
+        fixture.linkReturns(A);
+        fixture.pass(10_000);
+        assertEquals(List.of(), fixture.proposals());
 
-        stage.linkReturns(B);
-        stage.pass(100);
+        fixture.linkReturns(B);
+        fixture.pass(100);
 
         assertEquals(
                 List.of(B),
-                assertInstanceOf(Command.Activate.class, stage.proposals().getFirst()).keep());
+                assertInstanceOf(Command.Activate.class, fixture.proposals().getFirst()).keep());
         assertEquals(
                 LeaveReason.ROLLED_BACK.text(),
-                stage.notes(Note.MirrorLeftBehind.class).getFirst().why());
+                fixture.notes(Note.MirrorLeftBehind.class).getFirst().why());
     }
 
     @Test
     void noMirrorServesIfAllLackFlushedData() {
-        Stage stage = Stage.flushedThrough(9, 4, 8);
-        List.of(A, B).forEach(stage::linkReturns);
-        stage.pass(10_000);
-        assertEquals(List.of(), stage.proposals());
+        CoordinatorFixture fixture = CoordinatorFixture.flushedThrough(9, 4, 8);
+        List.of(A, B).forEach(fixture::linkReturns);
+        fixture.pass(10_000);
+        assertEquals(List.of(), fixture.proposals());
     }
 
     @Test
     void aFlushIsReportedWhenAllMirrorsHaveAnsweredIt() {
-        Stage stage = Stage.reaching(List.of(A, B));
-        List.of(A, B).forEach(stage::writes);
-        stage.write(0, 1);
-        stage.pass(25);
-        stage.flush();
-        answerFlush(stage, A);
-        assertEquals(List.of(), stage.flushes());
-        answerFlush(stage, B);
-        assertEquals(List.of(new FlushedPosition(5, 10)), stage.flushes());
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A, B));
+        List.of(A, B).forEach(fixture::writes);
+        fixture.write(0, 1);
+        fixture.pass(25);
+        fixture.flush();
+        answerFlush(fixture, A);
+        assertEquals(List.of(), fixture.flushes());
+        answerFlush(fixture, B);
+        assertEquals(List.of(new FlushedPosition(5, 10)), fixture.flushes());
     }
 
     @Test
     void aFlushOfInheritedChangesNamesNoEpoch() {
-        Stage stage = Stage.reaching(List.of(A, B));
-        stage.flush();
-        answerFlush(stage, A);
-        answerFlush(stage, B);
-        assertEquals(List.of(new FlushedPosition(0, 9)), stage.flushes());
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A, B));
+        fixture.flush();
+        answerFlush(fixture, A);
+        answerFlush(fixture, B);
+        assertEquals(List.of(new FlushedPosition(0, 9)), fixture.flushes());
     }
 
-    private static void answerFlush(Stage stage, MirrorId mirror) {
-        stage.reply(
+    private static void answerFlush(CoordinatorFixture fixture, MirrorId mirror) {
+        fixture.reply(
                 mirror,
                 new MirrorReply.Flushed(
-                        Stage.only(stage.taken(mirror), MirrorRequest.Flush.class).id()));
+                        CoordinatorFixture.only(fixture.taken(mirror), MirrorRequest.Flush.class).id()));
     }
 
     @Test
     void aRestoredCoordinatorStepsDownWhenItReadsALaterFlush() {
-        Stage stage = Stage.reaching(List.of(A, B));
-        stage.recordFlush(9);
-        stage.readRows();
-        assertEquals(Optional.empty(), stage.resigned());
-        stage.recordFlush(10);
-        stage.readRows();
-        assertTrue(stage.resigned().orElseThrow().contains("rolled back"));
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A, B));
+        fixture.recordFlush(9);
+        fixture.readRows();
+        assertEquals(Optional.empty(), fixture.resigned());
+        fixture.recordFlush(10);
+        fixture.readRows();
+        assertTrue(fixture.resigned().orElseThrow().contains("rolled back"));
     }
 
     @Test
     void aRestoredCoordinatorAcknowledgesNothingAfterRemovingTheCurrentMirror() {
-        Stage stage = Stage.reaching(List.of(A, B));
-        stage.recordFlush(50);
-        stage.writes(A);
-        stage.linkBreaks(B);
-        Stage.Outcome write = stage.write(0, 1);
-        stage.pass(3000);
-        assertTrue(stage.resigned().orElseThrow().contains("rolled back"));
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A, B));
+        fixture.recordFlush(50);
+        fixture.writes(A);
+        fixture.linkBreaks(B);
+        CoordinatorFixture.Outcome write = fixture.write(0, 1);
+        fixture.pass(3000);
+        assertTrue(fixture.resigned().orElseThrow().contains("rolled back"));
         assertEquals("open", write.toString());
     }
 
     @Test
     void aRestoredCoordinatorStepsDownWhenAMirrorIsAheadOfIt() {
-        Stage stage = Stage.reaching(List.of(A, B));
-        stage.linkBreaks(B);
-        stage.linkReturns(B);
-        stage.reply(
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A, B));
+        fixture.linkBreaks(B);
+        fixture.linkReturns(B);
+        fixture.reply(
                 B, new MirrorReply.Fenced(new Position(5, 50), false, new BlockSet(), 0, 1L << 40));
-        assertTrue(stage.resigned().orElseThrow().contains("rolled back"));
+        assertTrue(fixture.resigned().orElseThrow().contains("rolled back"));
     }
 
     @Test
     void aResyncDoesNotTrustChangesThatTheTargetNeverKnewToBeCommitted() {
-        Stage stage = Stage.reaching(List.of(A));
-        stage.pass(3000);
-        stage.taken(A);
-        stage.linkReturns(B);
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A));
+        fixture.pass(3000);
+        fixture.taken(A);
+        fixture.linkReturns(B);
 
-        stage.reply(
+        fixture.reply(
                 B, new MirrorReply.Fenced(new Position(1, 7), false, new BlockSet(), 5, 1L << 40));
 
-        assertEquals(5, Stage.only(stage.taken(A), MirrorRequest.ListChanged.class).after());
-        assertEquals(5, Stage.only(stage.taken(B), MirrorRequest.ListChanged.class).after());
+        assertEquals(5, CoordinatorFixture.only(fixture.taken(A), MirrorRequest.ListChanged.class).after());
+        assertEquals(5, CoordinatorFixture.only(fixture.taken(B), MirrorRequest.ListChanged.class).after());
     }
 }

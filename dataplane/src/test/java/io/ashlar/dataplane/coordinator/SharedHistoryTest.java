@@ -18,7 +18,7 @@ final class SharedHistoryTest {
     }
 
     @Test
-    void whatAnOlderEpochWroteBeyondTheNextOnesStartIsNotShared() {
+    void changesBeyondTheStartOfTheNextEpochAreNotShared() {
         assertEquals(10, SharedHistory.lastShared(new Position(1, 15), HISTORY));
         assertEquals(30, SharedHistory.lastShared(new Position(2, 99), HISTORY));
     }

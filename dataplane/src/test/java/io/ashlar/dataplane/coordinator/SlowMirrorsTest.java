@@ -9,45 +9,45 @@ import org.junit.jupiter.api.Test;
 final class SlowMirrorsTest {
 
     private static final MirrorId MIRROR = new MirrorId(1);
-    private static final long REST = SlowMirrors.FIRST_REST;
+    private static final long REST = SlowMirrors.INITIAL_BACKOFF;
 
     private final SlowMirrors slow = new SlowMirrors();
 
     @Test
-    void oneThatWasNeverSlowJoinsAtOnce() {
-        slow.struck(new MirrorId(2), 0);
+    void aMirrorThatWasNeverSlowJoinsAtOnce() {
+        slow.removed(new MirrorId(2), 0);
         assertTrue(slow.mayJoin(MIRROR, 0, 0));
     }
 
     @Test
-    void oneThatWasSlowRestsAndKeepsUpMeanwhile() {
-        slow.struck(MIRROR, 0);
+    void aSlowMirrorMustKeepUpDuringItsBackoff() {
+        slow.removed(MIRROR, 0);
         assertFalse(slow.mayJoin(MIRROR, -REST, REST - 1));
         assertFalse(slow.mayJoin(MIRROR, 1, REST), "it lagged a moment ago");
         assertTrue(slow.mayJoin(MIRROR, 0, REST));
     }
 
     @Test
-    void oneThatIsSlowAgainAndAgainRestsLongerEachTimeUpToALimit() {
+    void theBackoffGrowsUpToALimit() {
         long now = 0;
         long longest = 0;
         for (int i = 0; i < 20; i++) {
-            slow.struck(MIRROR, now);
+            slow.removed(MIRROR, now);
             long rest = 1;
             while (!slow.mayJoin(MIRROR, now, now + rest)) {
                 rest += REST / 2;
             }
-            assertTrue(rest > longest || rest > SlowMirrors.LONGEST_REST - REST);
+            assertTrue(rest > longest || rest > SlowMirrors.MAX_BACKOFF - REST);
             longest = rest;
             now += rest;
         }
-        assertTrue(longest <= SlowMirrors.LONGEST_REST + REST);
+        assertTrue(longest <= SlowMirrors.MAX_BACKOFF + REST);
     }
 
     @Test
-    void oneThatWasWellForLongIsForgiven() {
-        slow.struck(MIRROR, 0);
-        slow.struck(MIRROR, 100 * REST);
+    void theBackoffResetsAfterALongHealthyPeriod() {
+        slow.removed(MIRROR, 0);
+        slow.removed(MIRROR, 100 * REST);
         assertTrue(slow.mayJoin(MIRROR, 100 * REST, 101 * REST));
     }
 }

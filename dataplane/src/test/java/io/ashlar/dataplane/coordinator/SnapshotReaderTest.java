@@ -152,7 +152,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
-    void asksTheOwnServersMirrorFirstAndCutsTheBytes() {
+    void prefersTheLocalMirrorAndReturnsTheRequestedBytes() {
         read(Blocks.SIZE - 2, 4);
         assertEquals(LOCAL, last().mirror());
         assertEquals(0, last().epoch());
@@ -166,7 +166,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
-    void whatOneMirrorLacksAnotherGivesThoughItIsOutOfSync() {
+    void fallsBackToAMirrorThatIsOutOfSync() {
         read(0, 1);
         absent();
         assertEquals(AWAY, last().mirror());
@@ -177,7 +177,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
-    void mirrorThatHangsIsNotWaitedForAlone() {
+    void aSecondMirrorIsQueriedWhenTheFirstHangs() {
         read(0, 1);
         pass(Duration.ofMillis(1100));
         assertEquals(AWAY, last().mirror());
@@ -217,7 +217,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
-    void whatNobodyHasIsAskedForAgainUntilTheSnapshotIsKnownToBeDeleted() {
+    void aReadIsRetriedUntilTheSnapshotIsKnownToBeDeleted() {
         read(0, 1);
         absent();
         absent();
@@ -237,7 +237,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
 
     /** After an override: whoever reads a clone must not wait for ever. */
     @Test
-    void whatEachMirrorLacksForLongIsLost() {
+    void dataMissingOnAllMirrorsIsReportedAsLost() {
         read(0, 1);
         for (int i = 0; i < 3; i++) {
             absent();
@@ -252,7 +252,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
-    void whatAMirrorOutOfReachMayHaveIsNotLost() {
+    void dataOnAnUnreachableMirrorIsNotReportedAsLost() {
         down.add(server(STALE));
         read(0, 1);
         absent();
@@ -299,7 +299,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
     }
 
     @Test
-    void tellsWhatChangedSinceAMarkFromMapsAlone() {
+    void listsChangesSinceAMarkWithoutReadingBlocks() {
         assertEquals(
                 List.of(
                         new Allocation(Blocks.SIZE, Allocation.Kind.HOLE),

@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.coordinator;
 
-import static io.ashlar.dataplane.coordinator.Stage.A;
-import static io.ashlar.dataplane.coordinator.Stage.B;
-import static io.ashlar.dataplane.coordinator.Stage.only;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.A;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.B;
+import static io.ashlar.dataplane.coordinator.CoordinatorFixture.only;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.error.ErrorCode;
@@ -18,20 +18,20 @@ final class TakeoverTest {
 
     @Test
     void aMirrorThatIsLeftBehindIsNamed() {
-        Stage stage = Stage.reaching(List.of(A));
-        stage.pass(3000);
-        List<Note.MirrorLeftBehind> left = stage.notes(Note.MirrorLeftBehind.class);
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A));
+        fixture.pass(3000);
+        List<Note.MirrorLeftBehind> left = fixture.notes(Note.MirrorLeftBehind.class);
         assertEquals(List.of(B), left.stream().map(Note.MirrorLeftBehind::mirror).toList());
         assertEquals("its server cannot be reached", left.getFirst().why());
         assertEquals(1, left.getFirst().inSync());
     }
 
     @Test
-    void nobodyIsNamedWhenAllGoOn() {
-        Stage stage = Stage.reaching(List.of(A, B));
-        stage.pass(3000);
-        assertEquals(List.of(), stage.notes(Note.MirrorLeftBehind.class));
-        assertEquals(1, stage.notes(Note.ExtentActivated.class).size());
+    void noMirrorIsNamedWhenAllAreKept() {
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A, B));
+        fixture.pass(3000);
+        assertEquals(List.of(), fixture.notes(Note.MirrorLeftBehind.class));
+        assertEquals(1, fixture.notes(Note.ExtentActivated.class).size());
     }
 
     /**
@@ -39,14 +39,14 @@ final class TakeoverTest {
      * was waited for may have everything, and must stay in the set.
      */
     @Test
-    void nobodyIsLeftBehindOnTheWordOfOneThatHasGoneSince() {
-        Stage stage = Stage.reaching(List.of(A));
-        stage.dies(A);
-        stage.pass(400);
-        assertEquals(List.of(), stage.proposals());
-        stage.lives(A);
-        stage.pass(3000);
-        assertEquals(1, stage.proposals().size());
+    void noMirrorIsExcludedUntilAKeptMirrorRepliesAgain() {
+        CoordinatorFixture fixture = CoordinatorFixture.reaching(List.of(A));
+        fixture.dies(A);
+        fixture.pass(400);
+        assertEquals(List.of(), fixture.proposals());
+        fixture.lives(A);
+        fixture.pass(3000);
+        assertEquals(1, fixture.proposals().size());
     }
 
     /**
@@ -55,32 +55,32 @@ final class TakeoverTest {
      */
     @Test
     void aMirrorThatLacksWhatOthersNoLongerKeepIsLeftBehind() {
-        Stage stage = new Stage(List.of(A, B), 1L << 40, 1L << 40, 5);
-        MirrorRequest.ReadTail asked = only(stage.taken(A), MirrorRequest.ReadTail.class);
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 5);
+        MirrorRequest.ReadTail asked = only(fixture.taken(A), MirrorRequest.ReadTail.class);
         assertEquals(6, asked.from());
-        stage.reply(A, new MirrorReply.Failed(ErrorCode.INVALID, "keeps changes from 8"));
-        stage.pass(1000);
-        assertEquals(List.of(List.of(A)), kept(stage));
+        fixture.reply(A, new MirrorReply.Failed(ErrorCode.INVALID, "keeps changes from 8"));
+        fixture.pass(1000);
+        assertEquals(List.of(List.of(A)), kept(fixture));
         assertEquals(
                 "its device failed, is full or lost data",
-                stage.notes(Note.MirrorLeftBehind.class).getFirst().why());
+                fixture.notes(Note.MirrorLeftBehind.class).getFirst().why());
     }
 
     /** Nor when the one that holds them is gone for a moment (P6). */
     @Test
     void aMirrorThatHasLostWritesWaitsForTheOneThatHasThem() {
-        Stage stage = new Stage(List.of(A, B), 1L << 40, 1L << 40, 5);
-        stage.reply(A, new MirrorReply.Failed(ErrorCode.INVALID, "keeps changes from 8"));
-        stage.linkBreaks(A);
-        stage.pass(30_000);
-        assertEquals(List.of(), kept(stage));
-        stage.linkReturns(A);
-        stage.pass(1000);
-        assertEquals(List.of(List.of(A)), kept(stage));
+        CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 5);
+        fixture.reply(A, new MirrorReply.Failed(ErrorCode.INVALID, "keeps changes from 8"));
+        fixture.linkBreaks(A);
+        fixture.pass(30_000);
+        assertEquals(List.of(), kept(fixture));
+        fixture.linkReturns(A);
+        fixture.pass(1000);
+        assertEquals(List.of(List.of(A)), kept(fixture));
     }
 
-    private static List<List<MirrorId>> kept(Stage stage) {
-        return stage.proposals().stream()
+    private static List<List<MirrorId>> kept(CoordinatorFixture fixture) {
+        return fixture.proposals().stream()
                 .filter(Command.Activate.class::isInstance)
                 .map(proposal -> ((Command.Activate) proposal).keep())
                 .toList();

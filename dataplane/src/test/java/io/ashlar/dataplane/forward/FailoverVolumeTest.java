@@ -73,7 +73,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void requestsWithoutAnAnswerAreAskedAgainInOrder() {
+    void unansweredRequestsAreResentInOrder() {
         Pair.Got<Done> answered = written(volume, 1);
         first.answerAll();
         Pair.Got<Done> write = written(volume, 2);
@@ -97,7 +97,7 @@ class FailoverVolumeTest {
 
     /** The copy that was asked elsewhere may yet be executed: only its answer counts (H17). */
     @Test
-    void whatALostWayAnswersIsDiscarded() {
+    void repliesFromALostRouteAreDiscarded() {
         Pair.Got<Done> write = written(volume, 1);
         first.lose();
         first.answerAll();
@@ -111,7 +111,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void aWayUnderAnEarlierEpochIsNotTaken() {
+    void aRouteUnderAnEarlierEpochIsRejected() {
         Pair.Got<Done> write = written(volume, 1);
         first.lose();
         ManualVolume old = manual();
@@ -126,10 +126,10 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void theAttachmentIsLostWhenNoWayIsFoundInTime() {
+    void theAttachmentIsLostWhenNoRouteIsFoundInTime() {
         Pair.Got<Done> write = written(volume, 1);
         first.lose();
-        passTime(FailoverVolume.PATIENCE.toMillis() - 10);
+        passTime(FailoverVolume.TIMEOUT.toMillis() - 10);
         asked.removeLast().failed(ErrorCode.HELD, "elsewhere");
         assertEquals(List.of(), told);
         passTime(11);
@@ -142,7 +142,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void anArrivalIsAskedForUntilItIsAnswered() {
+    void anArrivalIsResentUntilItIsAnswered() {
         Pair.Got<Done> arrived = new Pair.Got<>();
         first.onArrival = settled -> {};
         volume.arrive(arrived);
@@ -153,7 +153,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void nothingIsAskedAgainForAClientThatHasLeftMeanwhile() {
+    void nothingIsResentForAClientThatHasLeft() {
         Pair.Got<Done> write = written(volume, 1);
         volume.onRollCall(volume::detach);
         first.lose();
@@ -165,7 +165,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void nothingIsAskedUntilItIsKnownThatTheClientIsThere() {
+    void nothingIsResentUntilTheClientIsKnownToBeConnected() {
         List<Runnable> gate = new ArrayList<>();
         volume.onResend(gate::add);
         written(volume, 1);
@@ -180,7 +180,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void norForOneThatTakesItsLeaveUntilThen() {
+    void nothingIsResentIfTheClientDisconnectsDuringTheCheck() {
         List<Runnable> gate = new ArrayList<>();
         volume.onResend(gate::add);
         written(volume, 1);
@@ -196,7 +196,7 @@ class FailoverVolumeTest {
 
     /** It may have gone elsewhere, asked again there, and written something newer. */
     @Test
-    void nothingIsAskedAgainForAClientThatSendsNoMore() {
+    void nothingIsResentForAClientThatIsDisconnecting() {
         Pair.Got<Done> write = written(volume, 1);
         volume.leaving();
         assertEquals(List.of(), told);
@@ -207,7 +207,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void norWhenItStopsWhileAnotherWayIsSought() {
+    void nothingIsResentIfTheClientDisconnectsDuringTheRouteSearch() {
         Pair.Got<Done> write = written(volume, 1);
         first.lose();
         volume.leaving();
@@ -220,7 +220,7 @@ class FailoverVolumeTest {
 
     /** A request that ends every coordinator that it meets must not do so for ever. */
     @Test
-    void aRequestThatNoWaySurvivesEndsTheAttachment() {
+    void aRequestThatBreaksEveryRouteEndsTheAttachment() {
         Pair.Got<Done> write = written(volume, 1);
         ManualVolume now = first;
         int routes = 0;
@@ -236,14 +236,14 @@ class FailoverVolumeTest {
             }
         }
         assertTrue(write.result.isEmpty());
-        assertTrue(routes <= FailoverVolume.PATIENCE.toMillis() / 100 + 1, routes + " ways");
+        assertTrue(routes <= FailoverVolume.TIMEOUT.toMillis() / 100 + 1, routes + " ways");
     }
 
     @Test
-    void anAnswerOnTheNewWayStopsTheClock() {
+    void aReplyOnTheNewRouteCancelsTheTimeout() {
         written(volume, 1);
         first.lose();
-        passTime(FailoverVolume.PATIENCE.toMillis() - 10);
+        passTime(FailoverVolume.TIMEOUT.toMillis() - 10);
         ManualVolume next = manual();
         find(route(next, 6, 0));
         next.answerAll();
@@ -254,7 +254,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void theNextFlushTellsOfWritesThatWereLostUnflushed() {
+    void theNextFlushReportsLostUnflushedWrites() {
         written(volume, 1);
         first.answerAll();
         first.lose();
@@ -284,7 +284,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void aFlushThatWasUnderWayTellsOfTheLossToo() {
+    void aFlushInFlightReportsTheLossToo() {
         written(volume, 1);
         first.answerAll();
         Pair.Got<Done> flush = flushed(volume);
@@ -298,7 +298,7 @@ class FailoverVolumeTest {
 
     /** Its flush would have covered what another connection wrote: both are told. */
     @Test
-    void aConnectionIsToldOfWhatAnotherOneWrote() {
+    void aConnectionIsToldOfAnotherConnectionsLostWrites() {
         ManualVolume theirs = manual();
         FailoverVolume other = client(route(theirs, 5, 0));
         written(volume, 1);
@@ -317,7 +317,7 @@ class FailoverVolumeTest {
 
     /** What it wrote through the server that it had before is not known here. */
     @Test
-    void aClientThatCameBeforeTheLossIsToldWhileClientsHaveToBe() {
+    void anEarlierClientIsToldWhileTheLossIsUnreported() {
         first.lose();
         ManualVolume second = manual();
         second.flushes = true;
@@ -328,7 +328,7 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void whoHadFlushedIsNotTold() {
+    void aClientThatHadFlushedIsNotTold() {
         first.flushes = true;
         written(volume, 1);
         first.answerAll();
@@ -347,13 +347,13 @@ class FailoverVolumeTest {
     }
 
     @Test
-    void aClientThatLeavesWhileAWayIsSoughtLeavesThatWayToo() {
+    void aRouteFoundAfterTheClientLeftIsDetached() {
         first.lose();
         volume.detach();
         ManualVolume late = manual();
         find(route(late, 6, 0));
         assertTrue(late.detached);
-        passTime(FailoverVolume.PATIENCE.toMillis() + 1);
+        passTime(FailoverVolume.TIMEOUT.toMillis() + 1);
         assertEquals(List.of(), told);
     }
 

@@ -36,7 +36,7 @@ class ForwardingTest {
     }
 
     @Test
-    void whatIsWrittenAnywhereAtAnyLengthIsRead() {
+    void writesAtAnyOffsetAndLengthAreReadBack() {
         pair.linkUp();
         AttachedVolume volume = attached();
         assertEquals(pair.content.length, volume.info().sizeBytes());
@@ -93,7 +93,7 @@ class ForwardingTest {
     }
 
     @Test
-    void noMoreThanTheAgreedRequestsAndBytesAreUnderWay() {
+    void requestsAndBytesInFlightStayWithinTheWindow() {
         Pair.Link link = pair.linkUp();
         AttachedVolume volume = attached();
         List<Pair.Got<byte[]>> reads = new ArrayList<>();
@@ -115,7 +115,7 @@ class ForwardingTest {
     }
 
     @Test
-    void whatWaitedForAClientThatHasLeftIsNotSent() {
+    void queuedRequestsOfADepartedClientAreNotSent() {
         pair.linkUp();
         AttachedVolume stays = attached();
         AttachedVolume leaves = attached();
@@ -319,7 +319,7 @@ class ForwardingTest {
     }
 
     @Test
-    void whoHasLeftWhenTheSessionOpensLeavesItToTheOthers() {
+    void aClientThatLeftWhileTheSessionOpenedDoesNotCloseIt() {
         pair.linkUp();
         pair.forwarder.open(
                 Pair.VOLUME,
@@ -357,7 +357,7 @@ class ForwardingTest {
     }
 
     @Test
-    void everyClientOfASessionLearnsThatALossIsUntold() {
+    void everyClientOfASessionLearnsOfAnUnreportedLoss() {
         pair.linkUp();
         pair.untold = true;
         for (int client = 0; client < 2; client++) {
@@ -369,7 +369,7 @@ class ForwardingTest {
     }
 
     @Test
-    void clientsHaveTimeToComeAndHearOfALossAndItIsToldOnceAtLeast() {
+    void aLossIsReportedThroughoutTheGracePeriodAndAtLeastOnce() {
         pair.linkUp();
         pair.untold = true;
         AttachedVolume first = openedUntold(true);

@@ -11,7 +11,7 @@ final class CopyShareTest {
 
     /** A coordinator begins with its share: without one no volume would be taken over. */
     @Test
-    void theSmallestShareOfTheSmallestBudgetIsOneThatCanBeUsed() {
+    void theSmallestShareOfTheSmallestBudgetIsUsable() {
         CopyShare share = new CopyShare(256 << 20);
         assertEquals(256 << 20, share.forOneVolume());
         share.share(ClusterSettings.LEAST_COPY_RATE / 16);

@@ -36,12 +36,12 @@ class RateLimitTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 128})
-    void clientsGetWhatIsAllowedHoweverManyRequestsTheyKeepOpen(int underWay) {
+    void theLimitHoldsAtAnyQueueDepth(int underWay) {
         RateLimit limit = new RateLimit(new VolumeLimits(250, 0, Duration.ZERO), 0);
         assertEquals(2500.0, (double) asked(limit, underWay, 4096, 10 * SECOND), 50);
         // With one request at a time, the rest goes on answering it.
-        double rested = (double) limit.rested() / SECOND;
-        assertTrue(rested > 7 && rested < 10.1, rested + " of 10 s");
+        double throttledNanos = (double) limit.throttledNanos() / SECOND;
+        assertTrue(throttledNanos > 7 && throttledNanos < 10.1, throttledNanos + " of 10 s");
     }
 
     @Test
@@ -52,13 +52,13 @@ class RateLimitTest {
     }
 
     @Test
-    void whoRestsMayAskForMoreLater() {
+    void anIdleClientEarnsABurst() {
         RateLimit limit = new RateLimit(new VolumeLimits(100, 0, Duration.ofSeconds(5)), 0);
         long now = 60 * SECOND;
         for (int i = 0; i < 500; i++) {
             assertTrue(limit.charge(4096, now) <= 0);
         }
-        assertEquals(0, limit.rested());
+        assertEquals(0, limit.throttledNanos());
         assertEquals(SECOND / 100, limit.charge(4096, now));
     }
 

@@ -55,7 +55,7 @@ final class KeptSnapshotsTest implements MirrorPort {
     }
 
     @Test
-    void aMirrorKeepsThoseOfItsVolume() {
+    void aMirrorKeepsTheSnapshotsOfItsVolume() {
         Map<VolumeId, Set<SnapshotId>> listed =
                 Map.of(VOLUME, Set.of(TUESDAY), new VolumeId(7), Set.of(MONDAY));
         mirror(MONDAY, TUESDAY).keepSnapshots(listed, KnownIds.below(8));
@@ -70,13 +70,13 @@ final class KeptSnapshotsTest implements MirrorPort {
     }
 
     @Test
-    void aMirrorWithoutSnapshotsIsNotBothered() {
+    void aMirrorWithoutSnapshotsSendsNoStoreRequest() {
         mirror().keepSnapshots(Map.of(VOLUME, Set.of(MONDAY)), KnownIds.below(8));
         assertEquals(List.of(), asked);
     }
 
     @Test
-    void aMirrorGivesUpExactlyThoseOfItsVolumeThatEnded() {
+    void aMirrorDropsOnlyTheDeletedSnapshotsOfItsVolume() {
         Set<SnapshotId> ended =
                 Set.of(new SnapshotId(9), new SnapshotId(3), new SnapshotId(4), TUESDAY);
         mirror(MONDAY, TUESDAY)

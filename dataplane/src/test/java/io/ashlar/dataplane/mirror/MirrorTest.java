@@ -65,7 +65,7 @@ final class MirrorTest implements MirrorPort {
     }
 
     @Test
-    void anEpochStaysWithTheHolderWhoCameFirst() {
+    void anEpochStaysWithTheFirstLeaseHolder() {
         assertInstanceOf(MirrorReply.Fenced.class, ask(5, FIRST, FENCE));
         assertEquals(new MirrorReply.Refused(5), ask(5, SECOND, FENCE));
         assertInstanceOf(MirrorReply.Promised.class, ask(5, FIRST, new MirrorRequest.Ask(1, 0)));
@@ -74,7 +74,7 @@ final class MirrorTest implements MirrorPort {
     }
 
     @Test
-    void theOtherHasItWithTheNextEpoch() {
+    void theSecondLeaseHolderIsAcceptedUnderTheNextEpoch() {
         assertInstanceOf(MirrorReply.Fenced.class, ask(5, FIRST, FENCE));
         assertInstanceOf(MirrorReply.Fenced.class, ask(6, SECOND, FENCE));
         assertEquals(new MirrorReply.Refused(6), ask(5, FIRST + 1, FENCE));

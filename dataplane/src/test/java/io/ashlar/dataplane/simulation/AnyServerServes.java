@@ -27,19 +27,19 @@ final class AnyServerServes {
         for (Server server : world.servers()) {
             world.volumes().forEach(volume -> search(server, volume));
         }
-        Agenda agenda = world.agenda();
-        long until = agenda.now() + BOUND;
+        EventQueue eventQueue = world.eventQueue();
+        long until = eventQueue.now() + BOUND;
         while (searching > 0) {
-            if (agenda.now() > until) {
+            if (eventQueue.now() > until) {
                 throw new Violation(NAME, searching + " searches have no answer");
             }
-            agenda.runUntil(agenda.now() + Nanos.millis(20));
+            eventQueue.runUntil(eventQueue.now() + Nanos.millis(20));
         }
     }
 
     private void search(Server server, Volume volume) {
         searching++;
-        Leases leases = server.life().orElseThrow().frontEnd().leases();
+        Leases leases = server.process().orElseThrow().frontEnd().leases();
         Reply<Route> reply =
                 Reply.of(
                         this::found,

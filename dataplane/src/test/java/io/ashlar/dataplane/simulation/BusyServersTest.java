@@ -16,7 +16,7 @@ final class BusyServersTest {
     void noMirrorLeavesForAPauseOfAServer() {
         int tried = 0;
         for (long seed = 1; tried < SEEDS; seed++) {
-            World world = new World(seed, Plant.NONE, 1);
+            World world = new World(seed, BugInjector.NONE, 1);
             if (world.setup().slowLimit().toMillis() >= 2000) {
                 tried++;
                 pauseServers(world);
@@ -29,13 +29,13 @@ final class BusyServersTest {
         world.metadata().latePercent(0);
         world.servers().forEach(Server::start);
         world.clients().forEach(Client::connect);
-        Chance chance = new Chance(world.seed());
+        SeededRandom rng = new SeededRandom(world.seed());
         for (int round = 0; round < ROUNDS; round++) {
-            int number = (int) chance.between(0, world.setup().servers() - 1);
-            Life life = world.servers().get(number).life().orElseThrow();
-            life.freeze();
-            runInSync(world, chance.between(Nanos.millis(500), Nanos.millis(900)));
-            life.thaw();
+            int number = (int) rng.between(0, world.setup().servers() - 1);
+            ServerProcess process = world.servers().get(number).process().orElseThrow();
+            process.freeze();
+            runInSync(world, rng.between(Nanos.millis(500), Nanos.millis(900)));
+            process.thaw();
             runInSync(world, Nanos.millis(600));
         }
         assertTrue(world.completions() > 0, "nothing was answered in seed " + world.seed());
@@ -43,10 +43,10 @@ final class BusyServersTest {
 
     /** Samples often, because a mirror that has left is soon back. */
     private static void runInSync(World world, long nanos) {
-        Agenda agenda = world.agenda();
-        long until = agenda.now() + nanos;
-        while (agenda.now() < until) {
-            agenda.runUntil(agenda.now() + Nanos.millis(5));
+        EventQueue eventQueue = world.eventQueue();
+        long until = eventQueue.now() + nanos;
+        while (eventQueue.now() < until) {
+            eventQueue.runUntil(eventQueue.now() + Nanos.millis(5));
             for (ExtentRow row : world.rows()) {
                 assertEquals(row.mirrors().size(), row.inSync().size(), "seed " + world.seed());
             }

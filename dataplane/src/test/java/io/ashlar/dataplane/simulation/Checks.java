@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** All checkers of a run, as one; each hears of the events for which it has a method. */
-final class Checks implements Watch {
+final class Checks implements Checker {
 
-    /** The events of each checker, by the names of the methods of {@link Watch}. */
+    /** The events of each checker, by the names of the methods of {@link Checker}. */
     private static final ClassValue<Set<String>> HEARD =
             new ClassValue<>() {
                 @Override
@@ -61,11 +61,11 @@ final class Checks implements Watch {
         }
     }
 
-    private final Map<Event, List<Watch>> listeners = new EnumMap<>(Event.class);
+    private final Map<Event, List<Checker>> listeners = new EnumMap<>(Event.class);
 
     void watch(World world) {
-        Sequenced sequenced = new Sequenced(world);
-        List<Watch> all =
+        PositionTracker sequenced = new PositionTracker(world);
+        List<Checker> all =
                 List.of(
                         sequenced,
                         new P1AcknowledgedEverywhere(world, sequenced),
@@ -82,9 +82,9 @@ final class Checks implements Watch {
                         new MembersAgree(world),
                         new TailsAreKept(),
                         new RollbacksAreReal(world),
-                        new ClientsAreLetGo(),
+                        new ClientsAreDetached(),
                         new MirrorsIdentical(world),
-                        new SnapshotsAreTrue(world));
+                        new SnapshotsAreConsistent(world));
         for (Event event : Event.values()) {
             listeners.put(
                     event,
@@ -94,8 +94,8 @@ final class Checks implements Watch {
         }
     }
 
-    private void each(Event event, Consumer<Watch> action) {
-        for (Watch watch : listeners.getOrDefault(event, List.of())) {
+    private void each(Event event, Consumer<Checker> action) {
+        for (Checker watch : listeners.getOrDefault(event, List.of())) {
             action.accept(watch);
         }
     }
@@ -119,18 +119,18 @@ final class Checks implements Watch {
     }
 
     @Override
-    public void sent(Tenure tenure, ServerId server, ToMirror message) {
-        each(Event.SENT, w -> w.sent(tenure, server, message));
+    public void sent(CoordinatorEpoch coordinatorEpoch, ServerId server, ToMirror message) {
+        each(Event.SENT, w -> w.sent(coordinatorEpoch, server, message));
     }
 
     @Override
-    public void noted(Tenure tenure, Note note) {
-        each(Event.NOTED, w -> w.noted(tenure, note));
+    public void noted(CoordinatorEpoch coordinatorEpoch, Note note) {
+        each(Event.NOTED, w -> w.noted(coordinatorEpoch, note));
     }
 
     @Override
-    public void resigned(Tenure tenure) {
-        each(Event.RESIGNED, w -> w.resigned(tenure));
+    public void resigned(CoordinatorEpoch coordinatorEpoch) {
+        each(Event.RESIGNED, w -> w.resigned(coordinatorEpoch));
     }
 
     @Override
@@ -164,18 +164,18 @@ final class Checks implements Watch {
     }
 
     @Override
-    public void served(Tenure tenure) {
-        each(Event.SERVED, w -> w.served(tenure));
+    public void served(CoordinatorEpoch coordinatorEpoch) {
+        each(Event.SERVED, w -> w.served(coordinatorEpoch));
     }
 
     @Override
-    public void executed(Tenure tenure, Op.Write write) {
-        each(Event.EXECUTED, w -> w.executed(tenure, write));
+    public void executed(CoordinatorEpoch coordinatorEpoch, Op.Write write) {
+        each(Event.EXECUTED, w -> w.executed(coordinatorEpoch, write));
     }
 
     @Override
-    public void flushed(Tenure tenure, long begun) {
-        each(Event.FLUSHED, w -> w.flushed(tenure, begun));
+    public void flushed(CoordinatorEpoch coordinatorEpoch, long begun) {
+        each(Event.FLUSHED, w -> w.flushed(coordinatorEpoch, begun));
     }
 
     @Override
@@ -195,11 +195,11 @@ final class Checks implements Watch {
 
     @Override
     public void sampled() {
-        each(Event.SAMPLED, Watch::sampled);
+        each(Event.SAMPLED, Checker::sampled);
     }
 
     @Override
     public void quiet() {
-        each(Event.QUIET, Watch::quiet);
+        each(Event.QUIET, Checker::quiet);
     }
 }

@@ -13,10 +13,10 @@ final class Client {
     private final World world;
     private final int number;
     private final Volume volume;
-    private final Chance chance;
+    private final SeededRandom rng;
     private final List<Lane> lanes = new ArrayList<>();
     private final List<Attempt> givenUp = new ArrayList<>();
-    private Optional<Visit> visit = Optional.empty();
+    private Optional<ClientConnection> clientConnection = Optional.empty();
     private boolean attached;
     private long connection;
     private int nextServer;
@@ -26,10 +26,10 @@ final class Client {
         this.world = world;
         this.number = number;
         this.volume = volume;
-        this.chance = world.chance().split();
+        this.rng = world.rng().split();
         this.nextServer = number;
         for (int i = 0; i < lanes; i++) {
-            this.lanes.add(new Lane(this, chance.split()));
+            this.lanes.add(new Lane(this, rng.split()));
         }
     }
 
@@ -42,8 +42,8 @@ final class Client {
     }
 
     /** The connection over which it can ask. */
-    Optional<Visit> visit() {
-        return attached ? visit : Optional.empty();
+    Optional<ClientConnection> clientConnection() {
+        return attached ? clientConnection : Optional.empty();
     }
 
     Volume volume() {
@@ -68,39 +68,39 @@ final class Client {
     }
 
     void connect() {
-        visit.ifPresent(Visit::close);
-        visit = Optional.empty();
+        clientConnection.ifPresent(ClientConnection::close);
+        clientConnection = Optional.empty();
         long asked = ++connection;
         Server target = world.servers().get(nextServer++ % world.servers().size());
-        world.agenda().after(world.clientDelay(), () -> call(target, asked));
-        world.agenda()
+        world.eventQueue().after(world.clientDelay(), () -> call(target, asked));
+        world.eventQueue()
                 .after(
-                        chance.between(Nanos.millis(1500), Nanos.millis(4000)),
+                        rng.between(Nanos.millis(1500), Nanos.millis(4000)),
                         () -> connectAgain(asked));
     }
 
     private void call(Server target, long asked) {
-        Optional<Life> life = target.life();
+        Optional<ServerProcess> process = target.process();
         if (asked != connection) {
             return;
         }
-        if (life.isEmpty()) {
+        if (process.isEmpty()) {
             refused(asked);
             return;
         }
-        Visit called = new Visit(this, asked, life.get().frontEnd(), volume);
-        visit = Optional.of(called);
-        life.get()
+        ClientConnection called = new ClientConnection(this, asked, process.get().frontEnd(), volume);
+        clientConnection = Optional.of(called);
+        process.get()
                 .run(() ->
                         called.begin(() ->
-                                world.agenda()
+                                world.eventQueue()
                                         .after(
                                                 world.clientDelay(),
                                                 () -> answered(called, target))));
     }
 
-    private void answered(Visit called, Server target) {
-        if (!visit.equals(Optional.of(called))) {
+    private void answered(ClientConnection called, Server target) {
+        if (!clientConnection.equals(Optional.of(called))) {
             return;
         }
         if (called.open().isEmpty()) {
@@ -114,9 +114,9 @@ final class Client {
     }
 
     private void refused(long asked) {
-        world.agenda()
+        world.eventQueue()
                 .after(
-                        chance.between(Nanos.millis(10), Nanos.millis(200)),
+                        rng.between(Nanos.millis(10), Nanos.millis(200)),
                         () -> connectAgain(asked));
     }
 
@@ -132,17 +132,17 @@ final class Client {
     }
 
     /** The process that a client was attached to is no more; the client hears of it soon. */
-    void died(Life ended) {
-        visit.filter(v -> v.life() == ended).ifPresent(this::lost);
+    void died(ServerProcess ended) {
+        clientConnection.filter(v -> v.process() == ended).ifPresent(this::lost);
     }
 
     /** The connection is closed by the server; the client hears of it soon. */
-    void lost(Visit ended) {
-        world.agenda()
+    void lost(ClientConnection ended) {
+        world.eventQueue()
                 .after(
-                        chance.skewed(Nanos.micros(100), Nanos.millis(500)),
+                        rng.skewed(Nanos.micros(100), Nanos.millis(500)),
                         () -> {
-                            if (visit.equals(Optional.of(ended))) {
+                            if (clientConnection.equals(Optional.of(ended))) {
                                 reconnect();
                             }
                         });
@@ -150,8 +150,8 @@ final class Client {
 
     /** Drops the connection and looks for another. */
     void reconnect() {
-        if (chance.oneIn(2)) {
-            nextServer = chance.below(world.servers().size());
+        if (rng.oneIn(2)) {
+            nextServer = rng.below(world.servers().size());
         }
         lanes.forEach(Lane::disconnected);
         attached = false;

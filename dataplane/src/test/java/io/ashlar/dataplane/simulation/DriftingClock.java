@@ -5,24 +5,24 @@ final class DriftingClock {
 
     private static final double MILLIONTH = 1e-6;
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private long setAt;
     private long reading;
     private double rate = 1;
 
-    DriftingClock(Agenda agenda, long origin) {
-        this.agenda = agenda;
+    DriftingClock(EventQueue eventQueue, long origin) {
+        this.eventQueue = eventQueue;
         this.reading = origin;
     }
 
     long now() {
-        return reading + (long) ((agenda.now() - setAt) * rate);
+        return reading + (long) ((eventQueue.now() - setAt) * rate);
     }
 
     /** From now on the clock gains so many millionths. */
     void gain(long millionths) {
         reading = now();
-        setAt = agenda.now();
+        setAt = eventQueue.now();
         rate = 1 + millionths * MILLIONTH;
     }
 

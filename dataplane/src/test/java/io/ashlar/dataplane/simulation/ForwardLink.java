@@ -13,7 +13,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
 
     private final FrontEnd forwarder;
     private final FrontEnd holder;
-    private final Cable cable;
+    private final Connection cable;
     private final Link toMirrors;
 
     /** On the connection that also carries what coordinators say to mirrors. */
@@ -32,7 +32,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
     void ask(ToHolder message) {
         cable.there(() -> {
             trace(holder, message);
-            plant().forwarded(holder, this, message);
+            injector().forwarded(holder, this, message);
         });
     }
 
@@ -41,26 +41,26 @@ final class ForwardLink implements PeerLink<FromPeer> {
         FromHolder reply = (FromHolder) message;
         cable.back(() -> {
             trace(forwarder, reply);
-            plant().returned(forwarder, holder(), reply);
+            injector().returned(forwarder, holder(), reply);
         });
     }
 
     private static void trace(FrontEnd at, Object message) {
-        at.world().trace().add("to " + at.life().server(), message);
+        at.world().trace().add("to " + at.process().server(), message);
     }
 
     /** Who it is that forwards. */
     Identity forwarder() {
-        return forwarder.life().identity();
+        return forwarder.process().identity();
     }
 
     /** To whom. */
     ServerId holder() {
-        return holder.life().server().id();
+        return holder.process().server().id();
     }
 
-    private Plant plant() {
-        return forwarder.world().plant();
+    private BugInjector injector() {
+        return forwarder.world().injector();
     }
 
     /** The forwarding process is no more. */
@@ -70,7 +70,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
 
     @Override
     public Identity peer() {
-        return plant().identity(this, forwarder());
+        return injector().identity(this, forwarder());
     }
 
     @Override

@@ -29,40 +29,40 @@ final class FrontEnd implements LeasePort {
     private static final long FAR_AHEAD = Nanos.seconds(1_000_000);
 
     private final Liveness liveness = new Liveness();
-    private final Life life;
+    private final ServerProcess process;
     private final World world;
     private final SimulatedLoop loop;
     private final Leases leases;
     private final Map<ServerId, Line> lines = new HashMap<>();
 
-    FrontEnd(Life life, ControlPlane control) {
-        this.life = life;
-        this.world = life.server().world();
-        this.loop = new SimulatedLoop(life);
+    FrontEnd(ServerProcess process, ControlPlane control) {
+        this.process = process;
+        this.world = process.server().world();
+        this.loop = new SimulatedLoop(process);
         Local local =
                 new Local(
                         World.CLUSTER,
-                        life.server().id(),
-                        life.holder().nonce(),
+                        process.server().id(),
+                        process.holder().nonce(),
                         world.setup().timing(),
                         new CopyShare(world.setup().copyBytesPerSecond()),
                         MasterKeys.NONE);
-        this.leases = new Leases(local, this, control, life.tenures());
+        this.leases = new Leases(local, this, control, process.coordinatorEpochs());
     }
 
     /** The process runs, and reaches its own mirrors. */
     void begin() {
-        Line own = new Line(life.server().id());
+        Line own = new Line(process.server().id());
         lines.put(own.server, own);
-        own.connect(life);
+        own.connect(process);
     }
 
     Leases leases() {
         return leases;
     }
 
-    Life life() {
-        return life;
+    ServerProcess process() {
+        return process;
     }
 
     World world() {
@@ -84,7 +84,7 @@ final class FrontEnd implements LeasePort {
 
     @Override
     public long now() {
-        return life.now();
+        return process.now();
     }
 
     @Override
@@ -114,7 +114,7 @@ final class FrontEnd implements LeasePort {
 
     @Override
     public OriginSource open(Origin origin) {
-        return new ModelOrigin(life, origin);
+        return new ModelOrigin(process, origin);
     }
 
     private Optional<ForwardLink> line(ServerId server) {
@@ -127,29 +127,29 @@ final class FrontEnd implements LeasePort {
             Line line = new Line(server);
             lines.put(server, line);
             liveness.connecting(server, now());
-            life.after(world.chance().between(Nanos.micros(100), Nanos.millis(5)), line::dial);
+            process.after(world.rng().between(Nanos.micros(100), Nanos.millis(5)), line::dial);
         }
         return line(server).isPresent();
     }
 
     @Override
     public void send(ServerId server, ToHolder message) {
-        line(server).ifPresent(link -> world.plant().forward(this, link, message));
+        line(server).ifPresent(link -> world.injector().forward(this, link, message));
     }
 
     @Override
     public void send(ServerId server, ToMirror message) {
         Optional<ForwardLink> link = line(server);
         if (link.isPresent()) {
-            Tenure from = tenureOf(message.mirror());
-            world.trace().add(life.server().id().name(), message);
+            CoordinatorEpoch from = coordinatorEpochOf(message.mirror());
+            world.trace().add(process.server().id().name(), message);
             world.watch().sent(from, server, message);
-            world.plant().send(from, link.get().toMirrors(), message);
+            world.injector().send(from, link.get().toMirrors(), message);
         }
     }
 
-    private Tenure tenureOf(MirrorId mirror) {
-        return life.tenures().latest(world.volumeOf(mirror));
+    private CoordinatorEpoch coordinatorEpochOf(MirrorId mirror) {
+        return process.coordinatorEpochs().latest(world.volumeOf(mirror));
     }
 
     @Override
@@ -174,53 +174,53 @@ final class FrontEnd implements LeasePort {
 
         private void dial() {
             Server other = world.server(server);
-            if (world.network().reaches(life, other)) {
-                connect(other.life().orElseThrow());
-                world.plant().linked(FrontEnd.this, server, true);
+            if (world.network().reaches(process, other)) {
+                connect(other.process().orElseThrow());
+                world.injector().linked(FrontEnd.this, server, true);
             } else {
                 if (other.refuses()) {
                     liveness.connectFailed(server, now());
-                } else if (other.life().isPresent()) {
+                } else if (other.process().isPresent()) {
                     liveness.connecting(server, now());
                 }
-                life.after(world.chance().between(Nanos.millis(20), Nanos.millis(150)), this::dial);
+                process.after(world.rng().between(Nanos.millis(20), Nanos.millis(150)), this::dial);
             }
         }
 
-        private void connect(Life other) {
+        private void connect(ServerProcess other) {
             link = Optional.of(new ForwardLink(FrontEnd.this, world.network().link(this, other)));
             ping(link.get(), other);
         }
 
         /** A process that runs and is not cut off answers at once. */
-        private void ping(ForwardLink over, Life other) {
+        private void ping(ForwardLink over, ServerProcess other) {
             if (link.filter(over::equals).isEmpty()) {
                 return;
             }
-            if (!other.over() && world.network().reaches(life, other.server())) {
+            if (!other.over() && world.network().reaches(process, other.server())) {
                 liveness.heard(server, now());
             }
-            life.after(PING_EVERY, () -> ping(over, other));
+            process.after(PING_EVERY, () -> ping(over, other));
         }
 
         @Override
-        public Life life() {
-            return life;
+        public ServerProcess process() {
+            return process;
         }
 
         @Override
         public void arrived(FromMirror message) {
             liveness.heard(server, now());
-            world.plant().deliver(tenureOf(message.mirror()), message);
+            world.injector().deliver(coordinatorEpochOf(message.mirror()), message);
         }
 
         @Override
         public void linkBroke(Link broken) {
             link = Optional.empty();
             liveness.connecting(server, now());
-            world.trace().add(life.server().id().name(), "lost its link to " + server);
-            world.plant().linked(FrontEnd.this, server, false);
-            life.after(world.chance().between(Nanos.millis(1), Nanos.millis(150)), this::dial);
+            world.trace().add(process.server().id().name(), "lost its link to " + server);
+            world.injector().linked(FrontEnd.this, server, false);
+            process.after(world.rng().between(Nanos.millis(1), Nanos.millis(150)), this::dial);
         }
     }
 }

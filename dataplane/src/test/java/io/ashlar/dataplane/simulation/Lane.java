@@ -17,20 +17,20 @@ final class Lane {
 
     private final Client client;
     private final World world;
-    private final Chance chance;
-    private Optional<Attempt> underway = Optional.empty();
+    private final SeededRandom rng;
+    private Optional<Attempt> inFlight = Optional.empty();
     private Optional<Attempt> toRepeat = Optional.empty();
     private boolean thinking;
     private long startedAt;
 
-    Lane(Client client, Chance chance) {
+    Lane(Client client, SeededRandom rng) {
         this.client = client;
         this.world = client.world();
-        this.chance = chance;
+        this.rng = rng;
     }
 
     boolean idle() {
-        return underway.isEmpty() && toRepeat.isEmpty();
+        return inFlight.isEmpty() && toRepeat.isEmpty();
     }
 
     /** True time at which the operation under way was first asked. */
@@ -43,17 +43,17 @@ final class Lane {
             Attempt again = toRepeat.get();
             toRepeat = Optional.empty();
             issue(again);
-        } else if (underway.isEmpty() && !thinking) {
+        } else if (inFlight.isEmpty() && !thinking) {
             think();
         }
     }
 
     /** The client has left a connection; what is under way is asked again on the next, mostly. */
     void disconnected() {
-        if (underway.isPresent()) {
-            Attempt old = underway.get();
-            underway = Optional.empty();
-            boolean giveUp = chance.oneIn(10);
+        if (inFlight.isPresent()) {
+            Attempt old = inFlight.get();
+            inFlight = Optional.empty();
+            boolean giveUp = rng.oneIn(10);
             if (giveUp) {
                 client.gaveUp(old);
             }
@@ -76,38 +76,38 @@ final class Lane {
             return;
         }
         thinking = true;
-        long pause = world.workload(client.volume()).pause(chance);
-        world.agenda()
+        long pause = world.workload(client.volume()).pause(rng);
+        world.eventQueue()
                 .after(
                         world.allIsWell() ? LEISURE * pause : pause,
-                        () -> world.lull().outside(this::next));
+                        () -> world.idlePeriod().outside(this::next));
     }
 
     private void next() {
         thinking = false;
-        if (client.visit().isEmpty() || !idle() || client.stopped()) {
+        if (client.clientConnection().isEmpty() || !idle() || client.stopped()) {
             return;
         }
-        startedAt = world.agenda().now();
-        Op op = world.workload(client.volume()).next(chance);
+        startedAt = world.eventQueue().now();
+        Op op = world.workload(client.volume()).next(rng);
         issue(new Attempt(client, op, world.history().entryOf(op)));
     }
 
     private void issue(Attempt attempt) {
-        Visit to = client.visit().orElseThrow();
-        underway = Optional.of(attempt);
-        world.agenda().after(world.clientDelay(), () -> to.arrived(() -> arrive(to, attempt)));
-        world.agenda()
+        ClientConnection to = client.clientConnection().orElseThrow();
+        inFlight = Optional.of(attempt);
+        world.eventQueue().after(world.clientDelay(), () -> to.arrived(() -> arrive(to, attempt)));
+        world.eventQueue()
                 .after(
-                        chance.between(Nanos.seconds(1), Nanos.seconds(6)),
+                        rng.between(Nanos.seconds(1), Nanos.seconds(6)),
                         () -> {
-                            if (underway.equals(Optional.of(attempt))) {
+                            if (inFlight.equals(Optional.of(attempt))) {
                                 client.reconnect();
                             }
                         });
     }
 
-    private void arrive(Visit to, Attempt attempt) {
+    private void arrive(ClientConnection to, Attempt attempt) {
         Optional<FailoverVolume> open = to.open();
         if (open.isEmpty()) {
             return;
@@ -118,7 +118,7 @@ final class Lane {
         perform(to, open.get(), attempt);
     }
 
-    private void perform(Visit to, FailoverVolume open, Attempt attempt) {
+    private void perform(ClientConnection to, FailoverVolume open, Attempt attempt) {
         Volume volume = to.volume();
         switch (attempt.op()) {
             case Op.Read read ->
@@ -175,11 +175,11 @@ final class Lane {
         Result of(T got);
     }
 
-    private Reply<Done> done(Visit to, Attempt attempt) {
+    private Reply<Done> done(ClientConnection to, Attempt attempt) {
         return reply(to, attempt, done -> new Result.Done());
     }
 
-    private <T> Reply<T> reply(Visit to, Attempt attempt, Reading<T> reading) {
+    private <T> Reply<T> reply(ClientConnection to, Attempt attempt, Reading<T> reading) {
         return new Reply<>() {
             @Override
             public void done(T got) {
@@ -193,21 +193,21 @@ final class Lane {
         };
     }
 
-    private void answered(Visit to, Attempt attempt, Result result) {
+    private void answered(ClientConnection to, Attempt attempt, Result result) {
         if (attempt.repliedAt() > 0) {
             throw new Violation("one reply", attempt + " was answered twice");
         }
         attempt.replied(world.history().tick());
         world.trace().add("from " + to, attempt);
         world.watch().answered(to.epoch(), attempt, result);
-        world.agenda().after(world.clientDelay(), () -> completed(attempt, result));
+        world.eventQueue().after(world.clientDelay(), () -> completed(attempt, result));
     }
 
     private void completed(Attempt attempt, Result result) {
-        if (!underway.equals(Optional.of(attempt))) {
+        if (!inFlight.equals(Optional.of(attempt))) {
             return;
         }
-        underway = Optional.empty();
+        inFlight = Optional.empty();
         world.history().ended(attempt.entry(), attempt.repliedAt(), result);
         world.watch().completed(client, attempt, result);
         world.completed();

@@ -8,7 +8,7 @@ final class Link {
 
     /** Who asks over it: the coordinators of a process, or a reader of snapshots. */
     interface Owner {
-        Life life();
+        ServerProcess process();
 
         /** A mirror's answer is there. */
         void arrived(FromMirror message);
@@ -18,17 +18,17 @@ final class Link {
 
     private final long id;
     private final Owner owner;
-    private final Life mirrors;
-    private final Cable cable;
-    private Cable.End sharer = () -> {};
+    private final ServerProcess mirrors;
+    private final Connection cable;
+    private Connection.End sharer = () -> {};
 
-    Link(long id, Owner owner, Life mirrors, Network network) {
+    Link(long id, Owner owner, ServerProcess mirrors, Network network) {
         this.id = id;
         this.owner = owner;
         this.mirrors = mirrors;
         cable =
                 network.cable(
-                        owner.life(),
+                        owner.process(),
                         () -> owner.linkBroke(this),
                         mirrors,
                         () -> {
@@ -40,7 +40,7 @@ final class Link {
     /**
      * Its cable, for other messages too; {@code farEnd} hears of the break at the mirrors' side.
      */
-    Cable share(Cable.End farEnd) {
+    Connection share(Connection.End farEnd) {
         sharer = farEnd;
         return cable;
     }
@@ -49,13 +49,13 @@ final class Link {
         return id;
     }
 
-    Life mirrors() {
+    ServerProcess mirrors() {
         return mirrors;
     }
 
     void send(ToMirror message) {
-        Plant plant = mirrors.server().world().plant();
-        cable.there(() -> plant.arrive(mirrors, id, message));
+        BugInjector injector = mirrors.server().world().injector();
+        cable.there(() -> injector.arrive(mirrors, id, message));
     }
 
     void reply(FromMirror message) {

@@ -16,7 +16,7 @@ import java.util.Optional;
  * committed, and differ only in changes that one of them has not received yet. (What the mirror of
  * an override cannot read it notes as stale until it hears of its activation.)
  */
-final class MembersAgree implements Watch {
+final class MembersAgree implements Checker {
 
     private static final String NAME = "members agree";
 
@@ -43,9 +43,9 @@ final class MembersAgree implements Watch {
     @Override
     public void sampled() {
         world.extents().forEach(this::check);
-        for (Tenure tenure : world.tenures()) {
-            if (world.current(tenure)) {
-                tenure.coordinator().status().forEach(this::holdEverything);
+        for (CoordinatorEpoch coordinatorEpoch : world.coordinatorEpochs()) {
+            if (world.current(coordinatorEpoch)) {
+                coordinatorEpoch.coordinator().status().forEach(this::holdEverything);
             }
         }
     }
@@ -103,8 +103,8 @@ final class MembersAgree implements Watch {
 
     private static void compare(ModelMirror one, ModelMirror other, BitSet differ, BitSet still) {
         for (int block = differ.nextSetBit(0); block >= 0; block = differ.nextSetBit(block + 1)) {
-            Cell a = one.cell(block);
-            Cell b = other.cell(block);
+            StoredBlock a = one.cell(block);
+            StoredBlock b = other.cell(block);
             // What an override renewed has the seq of the change that comes next.
             boolean toCome = a.seq() > Math.min(one.last().seq(), other.last().seq());
             boolean same = a.seq() == b.seq() && a.holdsTheSameAs(b);

@@ -30,11 +30,11 @@ final class MetadataGroup {
     private static final long LATEST = Nanos.seconds(2);
 
     /** A change that its sender has no answer to. */
-    private record Sent(Life from, Command command) {}
+    private record Sent(ServerProcess from, Command command) {}
 
     private final World world;
-    private final Agenda agenda;
-    private final Chance chance;
+    private final EventQueue eventQueue;
+    private final SeededRandom rng;
     private final Catalog catalog = new Catalog(World.CLUSTER, SESSION);
     private final Sessions sessions = new Sessions(SESSION);
     private final Repairs repairs = new Repairs();
@@ -46,12 +46,12 @@ final class MetadataGroup {
 
     MetadataGroup(World world) {
         this.world = world;
-        this.agenda = world.agenda();
-        this.chance = world.chance().split();
+        this.eventQueue = world.eventQueue();
+        this.rng = world.rng().split();
     }
 
     void begin() {
-        agenda.after(Nanos.millis(100), this::look);
+        eventQueue.after(Nanos.millis(100), this::look);
     }
 
     TablesView tables() {
@@ -95,13 +95,13 @@ final class MetadataGroup {
 
     private void look() {
         if (!down) {
-            sessions.quiet(catalog.tables(), agenda.now()).stream()
+            sessions.quiet(catalog.tables(), eventQueue.now()).stream()
                     .filter(row -> world.server(row.id()).refuses())
-                    .forEach(row -> sessions.ended(row, agenda.now()));
-            sessions.due(catalog.tables(), agenda.now()).forEach(this::own);
-            repairs.due(catalog.tables(), agenda.now()).forEach(this::own);
+                    .forEach(row -> sessions.ended(row, eventQueue.now()));
+            sessions.due(catalog.tables(), eventQueue.now()).forEach(this::own);
+            repairs.due(catalog.tables(), eventQueue.now()).forEach(this::own);
         }
-        agenda.after(Nanos.millis(100), this::look);
+        eventQueue.after(Nanos.millis(100), this::look);
     }
 
     /** What the leader says of its own. */
@@ -131,14 +131,14 @@ final class MetadataGroup {
      * process that sleeps.
      */
     boolean setsMayShrink() {
-        return agenda.now() - shrinkSentAt <= LATEST
+        return eventQueue.now() - shrinkSentAt <= LATEST
                 || shrinking.stream().anyMatch(sent -> sent.from().frozen() && !sent.from().over());
     }
 
-    void submit(Life from, Command command, Consumer<Answer> then) {
+    void submit(ServerProcess from, Command command, Consumer<Answer> then) {
         if (command instanceof Command.ChangeMembers members
                 && !members.changes().stream().allMatch(Command.AddMember.class::isInstance)) {
-            shrinkSentAt = agenda.now();
+            shrinkSentAt = eventQueue.now();
             Sent sent = new Sent(from, command);
             shrinking.add(sent);
             request(
@@ -151,19 +151,19 @@ final class MetadataGroup {
         } else {
             request(from, () -> apply(command), then);
         }
-        if (chance.percent(2)) {
+        if (rng.percent(2)) {
             request(from, () -> apply(command), then);
         }
     }
 
-    void ask(Life from, Query query, Consumer<Answer> then) {
+    void ask(ServerProcess from, Query query, Consumer<Answer> then) {
         request(
                 from,
                 () -> {
                     if (query instanceof Query.Heartbeat beat) {
-                        sessions.touch(beat.server(), beat.nonce(), agenda.now());
+                        sessions.touch(beat.server(), beat.nonce(), eventQueue.now());
                     }
-                    return world.plant().told(query, catalog.ask(query));
+                    return world.injector().told(query, catalog.ask(query));
                 },
                 then);
     }
@@ -172,11 +172,11 @@ final class MetadataGroup {
         Answer serve();
     }
 
-    private void request(Life from, Serve serve, Consumer<Answer> then) {
+    private void request(ServerProcess from, Serve serve, Consumer<Answer> then) {
         if (lost(from)) {
             return;
         }
-        agenda.after(
+        eventQueue.after(
                 delay(),
                 () -> {
                     if (down || from.server().cutFromMetadata()) {
@@ -189,15 +189,15 @@ final class MetadataGroup {
                 });
     }
 
-    private boolean lost(Life from) {
-        return from.server().cutFromMetadata() || chance.percent(lossPercent);
+    private boolean lost(ServerProcess from) {
+        return from.server().cutFromMetadata() || rng.percent(lossPercent);
     }
 
     /** Most take a few milliseconds. */
     private long delay() {
-        return chance.percent(latePercent)
-                ? chance.between(Nanos.millis(10), LATEST)
-                : chance.between(Nanos.micros(500), Nanos.millis(5));
+        return rng.percent(latePercent)
+                ? rng.between(Nanos.millis(10), LATEST)
+                : rng.between(Nanos.micros(500), Nanos.millis(5));
     }
 
     private Answer apply(Command command) {
@@ -208,10 +208,10 @@ final class MetadataGroup {
                     && answer instanceof Answer.LeaseGranted granted) {
                 world.watch().granted(acquire.volume(), granted.epoch());
             }
-            return world.plant().answer(command, answer);
+            return world.injector().answer(command, answer);
         }
         List<Answer.MemberResult> results = new ArrayList<>();
-        for (Command.MemberChange change : world.plant().arrived(this, members).changes()) {
+        for (Command.MemberChange change : world.injector().arrived(this, members).changes()) {
             ExtentRow before = tables().extents().get(change.extent()).orElseThrow();
             Answer.MembersChanged answer =
                     (Answer.MembersChanged)
@@ -223,6 +223,6 @@ final class MetadataGroup {
                 world.watch().changed(change, before, result.row().getFirst());
             }
         }
-        return world.plant().answer(command, new Answer.MembersChanged(results));
+        return world.injector().answer(command, new Answer.MembersChanged(results));
     }
 }

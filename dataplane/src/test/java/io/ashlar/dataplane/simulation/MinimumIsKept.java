@@ -10,12 +10,12 @@ import java.util.Map;
  * Slowness alone never takes an in-sync set to below the volume's minimum, and who left for it does
  * not come back under the same coordinator at once.
  */
-final class MinimumIsKept implements Watch {
+final class MinimumIsKept implements Checker {
 
     private static final String NAME = "minimum in sync";
     private static final long REST = Nanos.millis(3900);
 
-    private record Left(Tenure tenure, ExtentId extent, MirrorId mirror) {}
+    private record Left(CoordinatorEpoch coordinatorEpoch, ExtentId extent, MirrorId mirror) {}
 
     private final World world;
     private final Map<Left, Long> left = new HashMap<>();
@@ -25,17 +25,17 @@ final class MinimumIsKept implements Watch {
     }
 
     @Override
-    public void noted(Tenure tenure, Note note) {
+    public void noted(CoordinatorEpoch coordinatorEpoch, Note note) {
         if (note instanceof Note.RemovalProposed removal && removal.slow()) {
             int members = world.row(removal.extent()).inSync().size();
-            if (world.current(tenure) && members <= world.setup().minInSync()) {
+            if (world.current(coordinatorEpoch) && members <= world.setup().minInSync()) {
                 throw new Violation(NAME, "only " + members + " are in sync, yet " + removal);
             }
-            left.put(new Left(tenure, removal.extent(), removal.mirror()), world.agenda().now());
+            left.put(new Left(coordinatorEpoch, removal.extent(), removal.mirror()), world.eventQueue().now());
         }
         if (note instanceof Note.MemberAdded added) {
-            Long since = left.remove(new Left(tenure, added.extent(), added.mirror()));
-            if (since != null && world.agenda().now() - since < REST) {
+            Long since = left.remove(new Left(coordinatorEpoch, added.extent(), added.mirror()));
+            if (since != null && world.eventQueue().now() - since < REST) {
                 throw new Violation(NAME, added.mirror() + " was slow a moment ago");
             }
         }

@@ -12,15 +12,15 @@ import java.util.function.Consumer;
 /** What the real shell is to a mirror: its clock, its links, its device. */
 final class MirrorShell implements MirrorPort {
 
-    private final Life life;
+    private final ServerProcess process;
     private final MirrorId id;
     private final World world;
     private Optional<Mirror> served = Optional.empty();
 
-    MirrorShell(Life life, MirrorId id) {
-        this.life = life;
+    MirrorShell(ServerProcess process, MirrorId id) {
+        this.process = process;
         this.id = id;
-        this.world = life.server().world();
+        this.world = process.server().world();
     }
 
     void serve(Mirror mirror) {
@@ -35,34 +35,34 @@ final class MirrorShell implements MirrorPort {
         return id;
     }
 
-    Life life() {
-        return life;
+    ServerProcess process() {
+        return process;
     }
 
     @Override
     public long now() {
-        return life.server().clock().now();
+        return process.server().clock().now();
     }
 
     @Override
     public void say(long link, FromMirror reply) {
-        world.trace().add(life.server().id().name(), reply);
-        world.network().link(link).ifPresent(to -> world.plant().say(this, to, reply));
+        world.trace().add(process.server().id().name(), reply);
+        world.network().link(link).ifPresent(to -> world.injector().say(this, to, reply));
     }
 
     @Override
     public void submit(StoreRequest request, Consumer<StoreAnswer> answer) {
-        world.plant().submit(this, request, answer);
+        world.injector().submit(this, request, answer);
     }
 
     @Override
     public long roomBytes() {
-        return life.server().device().roomBytes();
+        return process.server().device().roomBytes();
     }
 
     @Override
     public void wakeAt(long nanos) {
-        long late = world.chance().skewed(0, Nanos.millis(20));
-        life.after(life.server().clock().until(nanos) + late, () -> mirror().tick());
+        long late = world.rng().skewed(0, Nanos.millis(20));
+        process.after(process.server().clock().until(nanos) + late, () -> mirror().tick());
     }
 }

@@ -4,7 +4,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.ExtentRow;
 
 /** Once everything is quiet, all mirrors of an extent are in sync and the same, byte by byte. */
-final class MirrorsIdentical implements Watch {
+final class MirrorsIdentical implements Checker {
 
     private static final String NAME = "mirrors identical";
 
@@ -34,8 +34,8 @@ final class MirrorsIdentical implements Watch {
     }
 
     private static void compare(ModelMirror one, ModelMirror other, int block) {
-        Cell a = one.cell(block);
-        Cell b = other.cell(block);
+        StoredBlock a = one.cell(block);
+        StoredBlock b = other.cell(block);
         if (a.seq() != b.seq() || !a.holdsTheSameAs(b)) {
             throw new Violation(
                     NAME,

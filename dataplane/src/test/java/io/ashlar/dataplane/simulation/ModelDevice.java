@@ -49,9 +49,9 @@ final class ModelDevice implements DeviceStore {
     private static final long UNLIMITED = Long.MAX_VALUE >> Blocks.SHIFT;
 
     private final DeviceId id;
-    private final Agenda agenda;
-    private final Chance chance;
-    private final Watch watch;
+    private final EventQueue eventQueue;
+    private final SeededRandom rng;
+    private final Checker watch;
     private final Map<MirrorId, ModelMirror> mirrors = new LinkedHashMap<>();
     private final Map<MirrorId, Long> busyUntil = new LinkedHashMap<>();
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
@@ -66,13 +66,13 @@ final class ModelDevice implements DeviceStore {
     private boolean failed;
     private boolean syncsFail;
     private boolean syncFailed;
-    private int life;
+    private int process;
     private StoredGeneration generation = StoredGeneration.NONE;
 
-    ModelDevice(DeviceId id, Agenda agenda, Chance chance, Watch watch) {
+    ModelDevice(DeviceId id, EventQueue eventQueue, SeededRandom rng, Checker watch) {
         this.id = id;
-        this.agenda = agenda;
-        this.chance = chance;
+        this.eventQueue = eventQueue;
+        this.rng = rng;
         this.watch = watch;
     }
 
@@ -97,7 +97,7 @@ final class ModelDevice implements DeviceStore {
         failed = false;
         syncsFail = false;
         if (syncFailed) {
-            mirrors.values().forEach(mirror -> mirror.suspect(agenda.now()));
+            mirrors.values().forEach(mirror -> mirror.suspect(eventQueue.now()));
             syncFailed = false;
         }
         return recovered();
@@ -128,7 +128,7 @@ final class ModelDevice implements DeviceStore {
 
     /** A copy of all that was appended, to be put in this device's place later. */
     ModelDevice image() {
-        ModelDevice copy = new ModelDevice(id, agenda, chance.split(), watch);
+        ModelDevice copy = new ModelDevice(id, eventQueue, rng.split(), watch);
         copy.generation = generation;
         copy.syncFailed = syncFailed;
         mirrors.forEach((mirror, stored) -> copy.mirrors.put(mirror, stored.image()));
@@ -137,8 +137,8 @@ final class ModelDevice implements DeviceStore {
 
     /** The process died: of what was under way, each mirror keeps a prefix. */
     void crash() {
-        life++;
-        int cut = chance.below(pending.size() + 1);
+        process++;
+        int cut = rng.below(pending.size() + 1);
         List<Pending> taken = new ArrayList<>(pending);
         pending.clear();
         taken.subList(0, cut).forEach(this::perform);
@@ -148,13 +148,13 @@ final class ModelDevice implements DeviceStore {
     /** The machine lost its power. */
     void losePower() {
         crash();
-        int kept = chance.below(unsynced.size() + 1);
+        int kept = rng.below(unsynced.size() + 1);
         for (int i = unsynced.size() - 1; i >= kept; i--) {
             unsynced.get(i).revert();
         }
         settle(kept);
         unsynced.clear();
-        mirrors.values().forEach(mirror -> mirror.suspect(agenda.now()));
+        mirrors.values().forEach(mirror -> mirror.suspect(eventQueue.now()));
     }
 
     void stall(long until) {
@@ -205,7 +205,7 @@ final class ModelDevice implements DeviceStore {
 
     /** For how long what it tells of its room has been of this kind; 0 if it is not. */
     long lasts(Room kind) {
-        return level == kind ? agenda.now() - levelSince : 0;
+        return level == kind ? eventQueue.now() - levelSince : 0;
     }
 
     private void noteRoom() {
@@ -213,7 +213,7 @@ final class ModelDevice implements DeviceStore {
         now = toldRoom() == 0 ? Room.NONE : now;
         if (now != level) {
             level = now;
-            levelSince = agenda.now();
+            levelSince = eventQueue.now();
         }
     }
 
@@ -229,15 +229,15 @@ final class ModelDevice implements DeviceStore {
     public void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
         Pending asked = new Pending(mirror, request, reply);
         pending.add(asked);
-        long start = Math.max(agenda.now(), stalledUntil);
+        long start = Math.max(eventQueue.now(), stalledUntil);
         long done = start + slownessFactor * service(request);
         done = Math.max(done, busyUntil.getOrDefault(mirror, 0L));
         busyUntil.put(mirror, done);
-        int asOf = life;
-        agenda.at(
+        int asOf = process;
+        eventQueue.at(
                 done,
                 () -> {
-                    if (life == asOf) {
+                    if (process == asOf) {
                         pending.remove(asked);
                         StoreAnswer answer = perform(asked);
                         deliver.deliver(() -> reply.accept(answer));
@@ -247,9 +247,9 @@ final class ModelDevice implements DeviceStore {
 
     private long service(StoreRequest request) {
         return switch (request) {
-            case StoreRequest.Sync _ -> chance.skewed(Nanos.micros(100), Nanos.millis(20));
+            case StoreRequest.Sync _ -> rng.skewed(Nanos.micros(100), Nanos.millis(20));
             case StoreRequest.Persist _, StoreRequest.Create _, StoreRequest.Drop _ ->
-                    chance.skewed(Nanos.micros(100), Nanos.millis(5));
+                    rng.skewed(Nanos.micros(100), Nanos.millis(5));
             case StoreRequest.Append _,
                     StoreRequest.Read _,
                     StoreRequest.Verify _,
@@ -262,7 +262,7 @@ final class ModelDevice implements DeviceStore {
                     StoreRequest.KeepSnapshots _,
                     StoreRequest.ReadImage _,
                     StoreRequest.ReadTail _ ->
-                    chance.skewed(Nanos.micros(20), Nanos.millis(3));
+                    rng.skewed(Nanos.micros(20), Nanos.millis(3));
         };
     }
 
@@ -352,7 +352,7 @@ final class ModelDevice implements DeviceStore {
         while (least > 0 && unsynced.get(least - 1).mirror() != mirror) {
             least--;
         }
-        int covered = least + chance.below(unsynced.size() - least + 1);
+        int covered = least + rng.below(unsynced.size() - least + 1);
         settle(covered);
         unsynced = new ArrayList<>(unsynced.subList(covered, unsynced.size()));
         return DONE;

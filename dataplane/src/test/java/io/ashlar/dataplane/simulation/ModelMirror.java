@@ -42,7 +42,7 @@ final class ModelMirror {
             List<Cut> cuts,
             ArrayDeque<JournalRecord.Write> tail,
             int firstBlock,
-            Cell[] cells) {
+            StoredBlock[] cells) {
 
         void revert() {
             mirror.last = last;
@@ -58,15 +58,15 @@ final class ModelMirror {
         }
     }
 
-    private static final Cell[] NO_CELLS = {};
+    private static final StoredBlock[] NO_CELLS = {};
 
     private final MirrorId id;
     private final MirrorLabel label;
-    private final Cell[] cells;
+    private final StoredBlock[] cells;
     private BitSet touched = new BitSet();
 
     /** Stale, and readable again: the adoption of an override may have come too early for them. */
-    private final Set<Cell> healed = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<StoredBlock> healed = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private Standing standing = Standing.NEW;
     private Position last = Position.START;
@@ -80,8 +80,8 @@ final class ModelMirror {
     ModelMirror(MirrorId id, MirrorLabel label) {
         this.id = id;
         this.label = label;
-        cells = new Cell[(int) label.extentBlocks()];
-        Arrays.fill(cells, Cell.NEVER);
+        cells = new StoredBlock[(int) label.extentBlocks()];
+        Arrays.fill(cells, StoredBlock.NEVER);
     }
 
     MirrorId id() {
@@ -168,7 +168,7 @@ final class ModelMirror {
         return cells.length;
     }
 
-    Cell cell(long block) {
+    StoredBlock cell(long block) {
         return cells[(int) block];
     }
 
@@ -235,7 +235,7 @@ final class ModelMirror {
     }
 
     private Undo undo(Position newLast, int first, int count) {
-        Cell[] old = count == 0 ? NO_CELLS : Arrays.copyOfRange(cells, first, first + count);
+        StoredBlock[] old = count == 0 ? NO_CELLS : Arrays.copyOfRange(cells, first, first + count);
         Undo undo = new Undo(this, last, newLast, stale, cuts, tail, first, old);
         last = newLast;
         touched.set(first, first + count);
@@ -263,16 +263,16 @@ final class ModelMirror {
         return undo;
     }
 
-    private Cell changed(Cell before, JournalRecord.Write write, int index) {
+    private StoredBlock changed(StoredBlock before, JournalRecord.Write write, int index) {
         long seq = write.position().seq();
         return switch (write.change()) {
-            case Change.Data data -> kept(before, Cell.data(seq, data.payload(), index));
-            case Change.Zero zero -> kept(before, Cell.zero(seq, zero.trim()));
+            case Change.Data data -> kept(before, StoredBlock.data(seq, data.payload(), index));
+            case Change.Zero zero -> kept(before, StoredBlock.zero(seq, zero.trim()));
             case Change.Snapshot _ -> before;
         };
     }
 
-    private Cell kept(Cell before, Cell now) {
+    private StoredBlock kept(StoredBlock before, StoredBlock now) {
         return cuts.isEmpty() ? now : now.over(before);
     }
 
@@ -298,11 +298,11 @@ final class ModelMirror {
         int withData = 0;
         for (int i = 0; i < image.indexes().length; i++) {
             long seq = image.seqs()[i];
-            Cell version =
+            StoredBlock version =
                     switch (image.kinds()[i]) {
-                        case PageImage.DATA -> Cell.data(seq, image.data(), withData++);
-                        case PageImage.ZERO -> Cell.zero(seq, false);
-                        default -> Cell.zero(seq, true);
+                        case PageImage.DATA -> StoredBlock.data(seq, image.data(), withData++);
+                        case PageImage.ZERO -> StoredBlock.zero(seq, false);
+                        default -> StoredBlock.zero(seq, true);
                     };
             int block = (int) image.block(i);
             boolean newer = i > 0 && image.indexes()[i] == image.indexes()[i - 1];
@@ -317,7 +317,7 @@ final class ModelMirror {
         int block = (int) repair.block();
         Undo undo = undo(last, block, 1);
         if (cells[block].seq() == repair.seq()) {
-            cells[block] = Cell.data(repair.seq(), repair.payload(), 0).over(cells[block].older());
+            cells[block] = StoredBlock.data(repair.seq(), repair.payload(), 0).over(cells[block].older());
         }
         return undo;
     }
@@ -354,7 +354,7 @@ final class ModelMirror {
         long[] seqs = new long[count];
         int n = 0;
         for (int i = 0; i < count; i++) {
-            Cell cell = cells[(int) first + i];
+            StoredBlock cell = cells[(int) first + i];
             if (cell.rotten()) {
                 bad[n] = first + i;
                 seqs[n++] = cell.seq();
@@ -422,7 +422,7 @@ final class ModelMirror {
         }
         byte[] kinds = new byte[range.count()];
         for (int i = 0; i < kinds.length; i++) {
-            Cell then = cells[(int) range.first() + i].asOf(list.cut().at().seq());
+            StoredBlock then = cells[(int) range.first() + i].asOf(list.cut().at().seq());
             kinds[i] = then.seq() > list.after() ? then.kind() : PageImage.ABSENT;
         }
         return new StoreAnswer.Kinds(kinds);
@@ -440,18 +440,18 @@ final class ModelMirror {
 
     StoreAnswer image(int page, long[] mask) {
         List<Integer> indexes = new ArrayList<>();
-        List<Cell> versions = new ArrayList<>();
+        List<StoredBlock> versions = new ArrayList<>();
         for (int index : BlockSet.indexes(mask)) {
-            Cell cell = cells[page * Blocks.PER_PAGE + index];
+            StoredBlock cell = cells[page * Blocks.PER_PAGE + index];
             if (cell.rotten()) {
                 return rotten((long) page * Blocks.PER_PAGE, Blocks.PER_PAGE);
             }
-            for (Cell version : cell.versions(cuts)) {
+            for (StoredBlock version : cell.versions(cuts)) {
                 indexes.add(index);
                 versions.add(version);
             }
         }
-        List<Cell> withData = versions.stream().filter(Cell::hasData).toList();
+        List<StoredBlock> withData = versions.stream().filter(StoredBlock::hasData).toList();
         byte[] kinds = new byte[versions.size()];
         for (int i = 0; i < kinds.length; i++) {
             kinds[i] = versions.get(i).kind();
@@ -465,7 +465,7 @@ final class ModelMirror {
                 new PageImage(
                         page,
                         indexes.stream().mapToInt(Integer::intValue).toArray(),
-                        versions.stream().mapToLong(Cell::seq).toArray(),
+                        versions.stream().mapToLong(StoredBlock::seq).toArray(),
                         kinds,
                         new Payload(bytes, checksums)));
     }
@@ -498,7 +498,7 @@ final class ModelMirror {
     private boolean rotten(JournalRecord.Write write) {
         BlockRange range = write.change().range();
         for (long block = range.first(); block < range.end(); block++) {
-            Cell cell = cell(block);
+            StoredBlock cell = cell(block);
             if (cell.rotten() && cell.seq() == write.position().seq()) {
                 return true;
             }

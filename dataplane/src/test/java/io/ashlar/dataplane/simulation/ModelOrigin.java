@@ -21,16 +21,16 @@ import java.util.function.Consumer;
  */
 final class ModelOrigin implements OriginSource {
 
-    private final Life life;
+    private final ServerProcess process;
     private final World world;
     private final VolumeId clone;
     private final long copiesFrom;
 
-    ModelOrigin(Life life, Origin origin) {
-        this.life = life;
-        this.world = life.server().world();
+    ModelOrigin(ServerProcess process, Origin origin) {
+        this.process = process;
+        this.world = process.server().world();
         this.clone = origin.volume();
-        this.copiesFrom = world.agenda().now() + world.chance().between(0, Nanos.seconds(8));
+        this.copiesFrom = world.eventQueue().now() + world.rng().between(0, Nanos.seconds(8));
     }
 
     @Override
@@ -55,10 +55,10 @@ final class ModelOrigin implements OriginSource {
     }
 
     private void answer(Runnable found, Reply<?> reply) {
-        Chance chance = world.chance();
-        boolean fails = chance.oneIn(30);
-        life.after(
-                chance.skewed(Nanos.micros(50), Nanos.millis(3)),
+        SeededRandom rng = world.rng();
+        boolean fails = rng.oneIn(30);
+        process.after(
+                rng.skewed(Nanos.micros(50), Nanos.millis(3)),
                 () -> {
                     if (fails) {
                         reply.failed(ErrorCode.UNAVAILABLE, "no server has it now");
@@ -78,8 +78,8 @@ final class ModelOrigin implements OriginSource {
 
     @Override
     public boolean toCopy() {
-        boolean due = world.agenda().now() >= copiesFrom;
-        return due && world.plant().copiesOrigin(life.tenures().latest(clone));
+        boolean due = world.eventQueue().now() >= copiesFrom;
+        return due && world.injector().copiesOrigin(process.coordinatorEpochs().latest(clone));
     }
 
     @Override
@@ -100,22 +100,22 @@ final class ModelOrigin implements OriginSource {
                 view.snapshots());
     }
 
-    private static boolean allInSync(Tenure tenure) {
-        return tenure.volume().extents().stream()
-                .map(tenure.world()::row)
+    private static boolean allInSync(CoordinatorEpoch coordinatorEpoch) {
+        return coordinatorEpoch.volume().extents().stream()
+                .map(coordinatorEpoch.world()::row)
                 .allMatch(row -> row.inSync().containsAll(row.mirrors()));
     }
 
     /** The metadata group hears of it, and looks whether epoch and mirrors allow it. */
-    static void copied(Tenure tenure, Consumer<Answer> answer) {
-        World world = tenure.world();
-        world.agenda()
+    static void copied(CoordinatorEpoch coordinatorEpoch, Consumer<Answer> answer) {
+        World world = coordinatorEpoch.world();
+        world.eventQueue()
                 .after(
-                        world.chance().skewed(Nanos.millis(1), Nanos.seconds(1)),
+                        world.rng().skewed(Nanos.millis(1), Nanos.seconds(1)),
                         () -> {
-                            if (world.current(tenure) && allInSync(tenure)) {
-                                world.leavesOrigin(tenure.volume());
-                                tenure.life().after(0, () -> answer.accept(new Answer.Done()));
+                            if (world.current(coordinatorEpoch) && allInSync(coordinatorEpoch)) {
+                                world.leavesOrigin(coordinatorEpoch.volume());
+                                coordinatorEpoch.process().after(0, () -> answer.accept(new Answer.Done()));
                             }
                         });
     }

@@ -10,7 +10,7 @@ import java.util.Set;
  * A mirror that is to go leaves the in-sync set only when as many others are in sync as there
  * should be, unless something is wrong with it; and what a device drops is in no extent's row.
  */
-final class MovesKeepRedundancy implements Watch {
+final class MovesKeepRedundancy implements Checker {
 
     private static final String NAME = "moves keep redundancy";
 
@@ -22,12 +22,12 @@ final class MovesKeepRedundancy implements Watch {
     }
 
     @Override
-    public void noted(Tenure tenure, Note note) {
+    public void noted(CoordinatorEpoch coordinatorEpoch, Note note) {
         if (note instanceof Note.RemovalProposed removal && removal.moves()) {
             ExtentRow row = world.row(removal.extent());
             moves.add(
                     new Command.RemoveMember(
-                            row.id(), tenure.epoch(), row.setVersion(), removal.mirror()));
+                            row.id(), coordinatorEpoch.epoch(), row.setVersion(), removal.mirror()));
         }
     }
 

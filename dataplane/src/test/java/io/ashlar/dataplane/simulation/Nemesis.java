@@ -25,41 +25,41 @@ final class Nemesis {
             EnumSet.of(Fault.DEVICE_REPLACED, Fault.ROLLED_BACK, Fault.DUPLICATED);
 
     private final World world;
-    private final Chance chance;
-    private final Agenda agenda;
+    private final SeededRandom rng;
+    private final EventQueue eventQueue;
     private final List<Fault> kinds = new ArrayList<>();
     private final long pace;
-    private final Sides sides;
-    private final Ambush ambush;
-    private final Disaster disaster;
-    private final Images images;
+    private final ShiftingPartition sides;
+    private final TargetedRestart targetedRestart;
+    private final OverrideScenario overrideScenario;
+    private final MachineImages images;
     private boolean over;
 
     Nemesis(World world) {
         this.world = world;
-        this.agenda = world.agenda();
-        this.chance = world.chance().split();
-        this.sides = new Sides(world, this, chance.split());
-        this.ambush = new Ambush(world, this, chance.split());
-        this.disaster = new Disaster(world);
-        this.images = new Images(world, this, chance.split());
-        boolean few = chance.oneIn(3);
+        this.eventQueue = world.eventQueue();
+        this.rng = world.rng().split();
+        this.sides = new ShiftingPartition(world, this, rng.split());
+        this.targetedRestart = new TargetedRestart(world, this, rng.split());
+        this.overrideScenario = new OverrideScenario(world);
+        this.images = new MachineImages(world, this, rng.split());
+        boolean few = rng.oneIn(3);
         kinds.addAll(few ? drawFew() : drawMany());
-        if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains) && chance.oneIn(2)) {
+        if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains) && rng.oneIn(2)) {
             kinds.removeAll(LOSE_A_DEVICE);
         } else if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains)) {
             // With what is on a lost device, and the power of the other mirrors, everything may be
             // lost: then nobody may go on without an operator's word (P6).
             kinds.removeAll(List.of(Fault.POWER_LOSS, Fault.RACK_OUTAGE, Fault.SYNC_FAILS));
         }
-        pace = chance.between(Nanos.millis(100), Nanos.millis(few ? 500 : 1200));
+        pace = rng.between(Nanos.millis(100), Nanos.millis(few ? 500 : 1200));
     }
 
     private Set<Fault> drawMany() {
         Set<Fault> drawn = EnumSet.noneOf(Fault.class);
-        int density = (int) chance.between(20, 80);
+        int density = (int) rng.between(20, 80);
         for (Fault fault : Fault.values()) {
-            if (chance.percent(density)) {
+            if (rng.percent(density)) {
                 drawn.add(fault);
             }
         }
@@ -68,17 +68,17 @@ final class Nemesis {
 
     private Set<Fault> drawFew() {
         Set<Fault> drawn = EnumSet.noneOf(Fault.class);
-        int count = (int) chance.between(1, 4);
+        int count = (int) rng.between(1, 4);
         while (drawn.size() < count) {
-            drawn.add(chance.pick(List.of(Fault.values())));
+            drawn.add(rng.pick(List.of(Fault.values())));
         }
         return drawn;
     }
 
     void begin() {
-        disaster.begin();
+        overrideScenario.begin();
         if (!kinds.isEmpty()) {
-            agenda.after(Nanos.millis(500) + chance.between(0, pace), this::strike);
+            eventQueue.after(Nanos.millis(500) + rng.between(0, pace), this::strike);
         }
     }
 
@@ -86,11 +86,11 @@ final class Nemesis {
         if (over) {
             return;
         }
-        Fault fault = chance.pick(kinds);
-        Server server = chance.pick(world.servers());
+        Fault fault = rng.pick(kinds);
+        Server server = rng.pick(world.servers());
         world.trace().add("nemesis", fault + " near " + server);
         strike(fault, server);
-        agenda.after(chance.between(Nanos.millis(10), 2 * pace), this::strike);
+        eventQueue.after(rng.between(Nanos.millis(10), 2 * pace), this::strike);
     }
 
     private void strike(Fault fault, Server server) {
@@ -99,7 +99,7 @@ final class Nemesis {
                 server.crash();
                 restartLater(server);
             }
-            case AMBUSH -> ambush.lie(chance.between(Nanos.seconds(1), Nanos.seconds(5)));
+            case AMBUSH -> targetedRestart.lie(rng.between(Nanos.seconds(1), Nanos.seconds(5)));
             case POWER_LOSS -> {
                 server.losePower();
                 restartLater(server);
@@ -109,9 +109,9 @@ final class Nemesis {
                 server.shutDown();
                 restartLater(server);
             }
-            case FREEZE -> freeze(chance.oneIn(2) ? server : coordinating(server));
+            case FREEZE -> freeze(rng.oneIn(2) ? server : coordinating(server));
             case CUT_ONE_WAY, CUT_BOTH_WAYS -> cut(server, fault == Fault.CUT_BOTH_WAYS);
-            case ISOLATE -> isolate(chance.oneIn(2) ? server : coordinating(server));
+            case ISOLATE -> isolate(rng.oneIn(2) ? server : coordinating(server));
             case SHIFTING_SIDES -> sides.shift(coordinating(server));
             case BREAK_LINK -> breakLinks();
             case LINK_OVERTAKEN -> overtakeLinks();
@@ -142,9 +142,9 @@ final class Nemesis {
             }
             case BIT_ROT -> rot();
             case CLOCK_RATE ->
-                    server.clock().gain(chance.between(-DRIFT_MILLIONTHS, DRIFT_MILLIONTHS));
+                    server.clock().gain(rng.between(-DRIFT_MILLIONTHS, DRIFT_MILLIONTHS));
             case NETWORK_SLOW -> {
-                world.network().slowest(chance.between(Nanos.millis(5), Nanos.millis(700)));
+                world.network().slowest(rng.between(Nanos.millis(5), Nanos.millis(700)));
                 later(aWhile(Nanos.seconds(4)), () -> world.network().slowest(Nanos.millis(2)));
             }
         }
@@ -153,9 +153,9 @@ final class Nemesis {
     private void disk(Fault fault, Server server) {
         ModelDevice device = server.device();
         switch (fault) {
-            case DISK_STALLS -> device.stall(agenda.now() + aWhile(Nanos.seconds(3)));
+            case DISK_STALLS -> device.stall(eventQueue.now() + aWhile(Nanos.seconds(3)));
             case DISK_SLOW -> {
-                device.slowness(chance.between(10, 300));
+                device.slowness(rng.between(10, 300));
                 later(aWhile(Nanos.seconds(4)), () -> device.slowness(1));
             }
             case DISK_FAILS -> {
@@ -167,7 +167,7 @@ final class Nemesis {
                 later(aWhile(Nanos.seconds(6)), () -> bounce(server));
             }
             case DISK_FULL -> {
-                long room = chance.between(0, 12);
+                long room = rng.between(0, 12);
                 // Without a margin changes are refused that have their seq.
                 device.room(room, room < 4 ? 0 : ModelDevice.MARGIN);
                 later(aWhile(Nanos.seconds(4)), device::roomAgain);
@@ -203,13 +203,13 @@ final class Nemesis {
 
     /** A server that coordinates, if there is one. */
     private Server coordinating(Server otherwise) {
-        List<Tenure> tenures = world.tenures();
-        return tenures.isEmpty() ? otherwise : chance.pick(tenures).server();
+        List<CoordinatorEpoch> coordinatorEpochs = world.coordinatorEpochs();
+        return coordinatorEpochs.isEmpty() ? otherwise : rng.pick(coordinatorEpochs).server();
     }
 
     /** What is still to come when the nemesis relents does not come. */
     void later(long delay, Runnable action) {
-        agenda.after(
+        eventQueue.after(
                 delay,
                 () -> {
                     if (!over) {
@@ -219,19 +219,19 @@ final class Nemesis {
     }
 
     private long aWhile(long longest) {
-        return chance.skewed(Nanos.millis(20), longest);
+        return rng.skewed(Nanos.millis(20), longest);
     }
 
     private void restartLater(Server server) {
         later(
-                chance.oneIn(4)
-                        ? chance.between(Nanos.seconds(1), Nanos.seconds(6))
-                        : chance.between(Nanos.millis(20), Nanos.millis(1500)),
+                rng.oneIn(4)
+                        ? rng.between(Nanos.seconds(1), Nanos.seconds(6))
+                        : rng.between(Nanos.millis(20), Nanos.millis(1500)),
                 server::start);
     }
 
     void bounce(Server server) {
-        if (server.life().isPresent()) {
+        if (server.process().isPresent()) {
             server.crash();
             server.start();
         }
@@ -239,9 +239,9 @@ final class Nemesis {
 
     private void rackOutage() {
         for (Server server : world.servers()) {
-            if (!chance.oneIn(6)) {
+            if (!rng.oneIn(6)) {
                 later(
-                        chance.skewed(0, Nanos.millis(40)),
+                        rng.skewed(0, Nanos.millis(40)),
                         () -> {
                             server.losePower();
                             restartLater(server);
@@ -252,23 +252,23 @@ final class Nemesis {
 
     /** Often for so long that another server has the lease when it wakes. */
     private void freeze(Server server) {
-        boolean forLong = chance.oneIn(3);
+        boolean forLong = rng.oneIn(3);
         long time =
                 forLong
-                        ? chance.between(Nanos.millis(2600), Nanos.seconds(6))
+                        ? rng.between(Nanos.millis(2600), Nanos.seconds(6))
                         : aWhile(Nanos.seconds(6));
         if (forLong) {
-            later(chance.between(0, time), () -> chance.pick(world.clients()).reconnect());
+            later(rng.between(0, time), () -> rng.pick(world.clients()).reconnect());
         }
-        server.life()
-                .ifPresent(life -> {
-                    life.freeze();
-                    later(time, life::thaw);
+        server.process()
+                .ifPresent(process -> {
+                    process.freeze();
+                    later(time, process::thaw);
                 });
     }
 
     private void cut(Server server, boolean bothWays) {
-        Server other = chance.pick(world.servers());
+        Server other = rng.pick(world.servers());
         long until = aWhile(Nanos.seconds(6));
         world.network().cut(server, other);
         later(until, () -> world.network().mend(server, other));
@@ -283,21 +283,21 @@ final class Nemesis {
      * while two others follow it (H11); and whom it finds when it is back may have just restarted.
      */
     private void isolate(Server server) {
-        long until = chance.between(Nanos.millis(20), Nanos.seconds(8));
-        boolean fromMetadata = chance.oneIn(2);
+        long until = rng.between(Nanos.millis(20), Nanos.seconds(8));
+        boolean fromMetadata = rng.oneIn(2);
         server.cutFromMetadata(fromMetadata);
         for (Server other : world.servers()) {
             world.network().cut(server, other);
             world.network().cut(other, server);
         }
         if (fromMetadata) {
-            later(chance.between(until / 2, until), this::handOver);
+            later(rng.between(until / 2, until), this::handOver);
         }
         later(
                 until,
                 () -> {
-                    if (chance.oneIn(3)) {
-                        bounce(chance.pick(world.servers()));
+                    if (rng.oneIn(3)) {
+                        bounce(rng.pick(world.servers()));
                     }
                     server.cutFromMetadata(false);
                     for (Server other : world.servers()) {
@@ -312,72 +312,72 @@ final class Nemesis {
         long time = aWhile(Nanos.seconds(4));
         world.metadata().latePercent(40);
         later(time, () -> world.metadata().latePercent(LATE_PERCENT));
-        later(chance.between(0, time), this::handOver);
+        later(rng.between(0, time), this::handOver);
     }
 
     /** Often while links are slow: what it had asked for may then come later than itself (H17). */
     private void clientMoves() {
-        if (chance.oneIn(2)) {
-            outrunItsRequests(chance.pick(world.clients()));
+        if (rng.oneIn(2)) {
+            outrunItsRequests(rng.pick(world.clients()));
             return;
         }
-        boolean slow = chance.oneIn(2);
-        for (Cable cable : world.network().live()) {
-            if (slow && chance.oneIn(2)) {
-                cable.hesitate(chance.between(Nanos.millis(20), Nanos.millis(400)));
+        boolean slow = rng.oneIn(2);
+        for (Connection cable : world.network().live()) {
+            if (slow && rng.oneIn(2)) {
+                cable.hesitate(rng.between(Nanos.millis(20), Nanos.millis(400)));
             }
         }
-        later(chance.between(0, Nanos.millis(20)), () -> chance.pick(world.clients()).reconnect());
+        later(rng.between(0, Nanos.millis(20)), () -> rng.pick(world.clients()).reconnect());
     }
 
     /** Only the links of the client's server stall, so the volume serves it at the next at once. */
     private void outrunItsRequests(Client client) {
-        Optional<Life> at = client.visit().map(Visit::life);
-        for (Cable cable : world.network().live()) {
+        Optional<ServerProcess> at = client.clientConnection().map(ClientConnection::process);
+        for (Connection cable : world.network().live()) {
             if (!cable.local() && at.equals(Optional.of(cable.near()))) {
-                cable.hesitate(chance.between(Nanos.millis(300), Nanos.millis(1500)));
+                cable.hesitate(rng.between(Nanos.millis(300), Nanos.millis(1500)));
             }
         }
-        later(chance.between(0, Nanos.millis(150)), client::reconnect);
+        later(rng.between(0, Nanos.millis(150)), client::reconnect);
     }
 
     private void breakLinks() {
-        for (Cable cable : world.network().live()) {
-            if (chance.oneIn(3)) {
+        for (Connection cable : world.network().live()) {
+            if (rng.oneIn(3)) {
                 cable.breakNow();
             }
         }
     }
 
     private void overtakeLinks() {
-        for (Cable cable : world.network().live()) {
-            if (chance.oneIn(2)) {
+        for (Connection cable : world.network().live()) {
+            if (rng.oneIn(2)) {
                 cable.breakLate();
             }
         }
     }
 
     /** The first order may only have the link to the successor made. */
-    private static void order(Tenure tenure, ServerId to) {
-        Runnable order = () -> tenure.host().handOver(tenure.epoch(), to);
+    private static void order(CoordinatorEpoch coordinatorEpoch, ServerId to) {
+        Runnable order = () -> coordinatorEpoch.host().handOver(coordinatorEpoch.epoch(), to);
         order.run();
-        tenure.life().after(Nanos.millis(10), order);
+        coordinatorEpoch.process().after(Nanos.millis(10), order);
     }
 
     /** Only who hears the metadata group can be asked to. */
     private void handOver() {
-        List<Tenure> tenures =
-                world.tenures().stream().filter(t -> !t.server().cutFromMetadata()).toList();
-        if (!tenures.isEmpty()) {
-            Tenure tenure = chance.pick(tenures);
-            ServerId to = chance.pick(world.servers()).id();
-            boolean toAnybody = chance.oneIn(2);
-            tenure.life()
+        List<CoordinatorEpoch> coordinatorEpochs =
+                world.coordinatorEpochs().stream().filter(t -> !t.server().cutFromMetadata()).toList();
+        if (!coordinatorEpochs.isEmpty()) {
+            CoordinatorEpoch coordinatorEpoch = rng.pick(coordinatorEpochs);
+            ServerId to = rng.pick(world.servers()).id();
+            boolean toAnybody = rng.oneIn(2);
+            coordinatorEpoch.process()
                     .run(() -> {
                         if (toAnybody) {
-                            tenure.coordinator().resign("nobody asks it to stay");
+                            coordinatorEpoch.coordinator().resign("nobody asks it to stay");
                         } else {
-                            order(tenure, to);
+                            order(coordinatorEpoch, to);
                         }
                     });
         }
@@ -395,7 +395,7 @@ final class Nemesis {
      * about to take that out: the last good copy is never thrown away.
      */
     boolean mayLoseDevice(Server server) {
-        if (world.metadata().setsMayShrink() || disaster.goesOn()) {
+        if (world.metadata().setsMayShrink() || overrideScenario.goesOn()) {
             return false;
         }
         for (ExtentRow row : world.rows()) {
@@ -415,12 +415,12 @@ final class Nemesis {
 
     /** Spoils one copy of a block of which there is another. */
     private void rot() {
-        ExtentRow row = chance.pick(world.rows());
+        ExtentRow row = rng.pick(world.rows());
         List<ModelMirror> members = world.trustedMembers(row.id());
         if (members.size() < 2) {
             return;
         }
-        ModelMirror victim = chance.pick(members);
+        ModelMirror victim = rng.pick(members);
         List<Integer> blocks = new ArrayList<>();
         for (int block = 0; block < victim.blocks(); block++) {
             if (victim.cell(block).hasData() && !rottenSomewhere(row, block)) {
@@ -428,7 +428,7 @@ final class Nemesis {
             }
         }
         if (!blocks.isEmpty()) {
-            victim.rot(chance.pick(blocks), true);
+            victim.rot(rng.pick(blocks), true);
         }
     }
 
@@ -444,7 +444,7 @@ final class Nemesis {
     /** Ends all faults: what is down starts, what is broken is mended. */
     void relent() {
         over = true;
-        disaster.relent();
+        overrideScenario.relent();
         world.trace().add("nemesis", "relents");
         world.network().mendAll();
         world.network().slowest(Nanos.millis(2));
@@ -456,9 +456,9 @@ final class Nemesis {
             boolean goesOn =
                     server.number() == 0
                             && world.servers().size() > world.setup().mirrors()
-                            && chance.oneIn(3);
+                            && rng.oneIn(3);
             world.metadata().own(new Command.DrainServer(server.id(), goesOn));
-            server.clock().gain(chance.between(-DRIFT_MILLIONTHS, DRIFT_MILLIONTHS));
+            server.clock().gain(rng.between(-DRIFT_MILLIONTHS, DRIFT_MILLIONTHS));
             server.device().slowness(1);
             server.device().stall(0);
             server.device().roomAgain();
@@ -467,7 +467,7 @@ final class Nemesis {
                 bounce(server);
             }
             server.start();
-            server.life().ifPresent(Life::thaw);
+            server.process().ifPresent(ServerProcess::thaw);
         }
     }
 }

@@ -14,17 +14,17 @@ final class Network {
 
     private record Route(Server from, Server to) {}
 
-    private final Agenda agenda;
-    private final Chance chance;
+    private final EventQueue eventQueue;
+    private final SeededRandom rng;
     private final Set<Route> cut = new HashSet<>();
     private final Map<Long, Link> byId = new HashMap<>();
-    private final Set<Cable> live = new LinkedHashSet<>();
+    private final Set<Connection> live = new LinkedHashSet<>();
     private long slowest = Nanos.millis(2);
     private long nextLink = 1;
 
-    Network(Agenda agenda, Chance chance) {
-        this.agenda = agenda;
-        this.chance = chance;
+    Network(EventQueue eventQueue, SeededRandom rng) {
+        this.eventQueue = eventQueue;
+        this.rng = rng;
     }
 
     /** The longest that a message takes from now on. */
@@ -35,7 +35,7 @@ final class Network {
     long delay(Server from, Server to) {
         return from == to
                 ? Nanos.micros(1)
-                : chance.skewed(Nanos.micros(50), Math.max(slowest, Nanos.micros(50)));
+                : rng.skewed(Nanos.micros(50), Math.max(slowest, Nanos.micros(50)));
     }
 
     boolean isCut(Server from, Server to) {
@@ -47,33 +47,33 @@ final class Network {
         if (from == to || !cut.add(new Route(from, to))) {
             return;
         }
-        for (Cable cable : live) {
+        for (Connection cable : live) {
             if (cable.touches(from, to)) {
-                agenda.after(
-                        chance.between(Nanos.millis(200), Nanos.seconds(5)), cable::breakIfCut);
+                eventQueue.after(
+                        rng.between(Nanos.millis(200), Nanos.seconds(5)), cable::breakIfCut);
             }
         }
     }
 
     void mend(Server from, Server to) {
         if (cut.remove(new Route(from, to))) {
-            List.copyOf(live).forEach(Cable::release);
+            List.copyOf(live).forEach(Connection::release);
         }
     }
 
     void mendAll() {
         cut.clear();
-        List.copyOf(live).forEach(Cable::release);
+        List.copyOf(live).forEach(Connection::release);
     }
 
     /** Connects two processes. */
-    Cable cable(Life near, Cable.End nearEnd, Life far, Cable.End farEnd) {
-        Cable cable = new Cable(near, nearEnd, far, farEnd, this, agenda, chance);
+    Connection cable(ServerProcess near, Connection.End nearEnd, ServerProcess far, Connection.End farEnd) {
+        Connection cable = new Connection(near, nearEnd, far, farEnd, this, eventQueue, rng);
         live.add(cable);
         return cable;
     }
 
-    Link link(Link.Owner owner, Life mirrors) {
+    Link link(Link.Owner owner, ServerProcess mirrors) {
         Link link = new Link(nextLink++, owner, mirrors, this);
         byId.put(link.id(), link);
         return link;
@@ -84,13 +84,13 @@ final class Network {
     }
 
     /** Whether a process can connect to a server now. */
-    boolean reaches(Life from, Server to) {
-        return to.life().filter(life -> !life.frozen()).isPresent()
+    boolean reaches(ServerProcess from, Server to) {
+        return to.process().filter(process -> !process.frozen()).isPresent()
                 && !isCut(from.server(), to)
                 && !isCut(to, from.server());
     }
 
-    void gone(Cable cable) {
+    void gone(Connection cable) {
         live.remove(cable);
     }
 
@@ -99,15 +99,15 @@ final class Network {
     }
 
     /** A process died, or its machine: what was connected to it hears of that, sooner or later. */
-    void died(Life life, boolean silently) {
-        for (Cable cable : List.copyOf(live)) {
-            if (cable.far() == life) {
+    void died(ServerProcess process, boolean silently) {
+        for (Connection cable : List.copyOf(live)) {
+            if (cable.far() == process) {
                 cable.farDied(silently);
             }
         }
     }
 
-    List<Cable> live() {
+    List<Connection> live() {
         return new ArrayList<>(live);
     }
 }

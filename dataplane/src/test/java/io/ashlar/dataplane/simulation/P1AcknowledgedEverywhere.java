@@ -7,39 +7,39 @@ import io.ashlar.dataplane.journal.Position;
  * P1: when a write is acknowledged, every in-sync mirror (as the metadata group has it at that
  * moment) that has not lost its power since holds it, or a newer change.
  */
-final class P1AcknowledgedEverywhere implements Watch {
+final class P1AcknowledgedEverywhere implements Checker {
 
     private static final String NAME = "P1 acknowledged everywhere";
 
     private final World world;
-    private final Sequenced sequenced;
+    private final PositionTracker sequenced;
 
-    P1AcknowledgedEverywhere(World world, Sequenced sequenced) {
+    P1AcknowledgedEverywhere(World world, PositionTracker sequenced) {
         this.world = world;
         this.sequenced = sequenced;
     }
 
     @Override
-    public void executed(Tenure tenure, Op.Write write) {
+    public void executed(CoordinatorEpoch coordinatorEpoch, Op.Write write) {
         for (int unit = write.first(); unit < write.first() + write.units(); unit++) {
-            check(tenure, write, unit);
+            check(coordinatorEpoch, write, unit);
         }
     }
 
-    private void check(Tenure tenure, Op.Write write, int unit) {
+    private void check(CoordinatorEpoch coordinatorEpoch, Op.Write write, int unit) {
         int extentUnits = world.setup().extentUnits();
         ExtentId extent = world.extents().get(unit / extentUnits);
-        if (sequenced.mayBeLost(extent, tenure.epoch())) {
+        if (sequenced.mayBeLost(extent, coordinatorEpoch.epoch())) {
             return; // a coordinator that was frozen answers late
         }
         int within = unit % extentUnits;
         int block = within / Content.UNITS_PER_BLOCK;
         Position position =
                 sequenced
-                        .position(extent, tenure.epoch(), write.stamp())
+                        .position(extent, coordinatorEpoch.epoch(), write.stamp())
                         .orElseThrow(() -> new Violation(NAME, write + " was sent to nobody"));
         for (ModelMirror mirror : world.trustedMembers(extent)) {
-            Cell cell = mirror.cell(block);
+            StoredBlock cell = mirror.cell(block);
             boolean holdsIt = cell.stamp(within % Content.UNITS_PER_BLOCK) == write.stamp();
             if (!holdsIt && cell.seq() <= position.seq()) {
                 throw new Violation(

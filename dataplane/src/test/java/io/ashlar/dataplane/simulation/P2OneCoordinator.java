@@ -10,7 +10,7 @@ import java.util.List;
  * requires; its required set includes the in-sync set while its epoch is current; and the epoch
  * that a mirror has accepted never goes back.
  */
-final class P2OneCoordinator implements Watch {
+final class P2OneCoordinator implements Checker {
 
     private static final String NAME = "P2 one coordinator";
 
@@ -35,8 +35,8 @@ final class P2OneCoordinator implements Watch {
     }
 
     @Override
-    public void served(Tenure tenure) {
-        check(tenure.volume());
+    public void served(CoordinatorEpoch coordinatorEpoch) {
+        check(coordinatorEpoch.volume());
     }
 
     @Override
@@ -45,18 +45,18 @@ final class P2OneCoordinator implements Watch {
     }
 
     private void check(Volume volume) {
-        List<Tenure> tenures = world.tenures(volume);
-        if (tenures.size() < 2) {
-            tenures.forEach(tenure -> checkRequired(tenure, tenure.coordinator().status()));
+        List<CoordinatorEpoch> coordinatorEpochs = world.coordinatorEpochs(volume);
+        if (coordinatorEpochs.size() < 2) {
+            coordinatorEpochs.forEach(coordinatorEpoch -> checkRequired(coordinatorEpoch, coordinatorEpoch.coordinator().status()));
             return;
         }
-        List<Tenure> entitled = new ArrayList<>();
+        List<CoordinatorEpoch> entitled = new ArrayList<>();
         for (int extent = 0; extent < volume.extents().size(); extent++) {
             entitled.clear();
-            for (Tenure tenure : tenures) {
-                ExtentStatus status = tenure.coordinator().status().get(extent);
+            for (CoordinatorEpoch coordinatorEpoch : coordinatorEpochs) {
+                ExtentStatus status = coordinatorEpoch.coordinator().status().get(extent);
                 if (status.active() && status.promised()) {
-                    entitled.add(tenure);
+                    entitled.add(coordinatorEpoch);
                 }
             }
             if (entitled.size() > 1) {
@@ -70,11 +70,11 @@ final class P2OneCoordinator implements Watch {
                                 + entitled);
             }
         }
-        tenures.forEach(tenure -> checkRequired(tenure, tenure.coordinator().status()));
+        coordinatorEpochs.forEach(coordinatorEpoch -> checkRequired(coordinatorEpoch, coordinatorEpoch.coordinator().status()));
     }
 
-    private void checkRequired(Tenure tenure, List<ExtentStatus> extents) {
-        if (!world.current(tenure)) {
+    private void checkRequired(CoordinatorEpoch coordinatorEpoch, List<ExtentStatus> extents) {
+        if (!world.current(coordinatorEpoch)) {
             return;
         }
         for (ExtentStatus extent : extents) {
@@ -82,7 +82,7 @@ final class P2OneCoordinator implements Watch {
                     && !extent.required().containsAll(world.row(extent.row().id()).inSync())) {
                 throw new Violation(
                         NAME,
-                        tenure
+                        coordinatorEpoch
                                 + " requires "
                                 + extent.required()
                                 + " only, but in sync are "

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * loss of power cannot take from any in-sync mirror; and a lossy activation takes none of it unless
  * an operator said so. An FUA write covers itself.
  */
-final class P4FlushedIsDurable implements Watch {
+final class P4FlushedIsDurable implements Checker {
 
     private static final String NAME = "P4 flushed is durable";
 
@@ -22,14 +22,14 @@ final class P4FlushedIsDurable implements Watch {
     private record Asked(Volume volume, Map<ExtentId, Long> acknowledged, long tick) {}
 
     private final World world;
-    private final Sequenced sequenced;
+    private final PositionTracker sequenced;
     private final Map<ExtentId, Long> acknowledged = new HashMap<>();
     private final Map<ExtentId, Long> flushed = new HashMap<>();
     private final Map<Attempt, Asked> flushes = new HashMap<>();
     private final Map<Volume, Long> flushedAt = new HashMap<>();
     private long losses;
 
-    P4FlushedIsDurable(World world, Sequenced sequenced) {
+    P4FlushedIsDurable(World world, PositionTracker sequenced) {
         this.world = world;
         this.sequenced = sequenced;
     }

@@ -12,7 +12,7 @@ import java.util.Map;
  * P5: a mirror that lost its power before a takeover began is kept only by an activation that is
  * recorded as lossy, and that only if every in-sync mirror lost its power or an operator said so.
  */
-final class P5LossIsRecorded implements Watch {
+final class P5LossIsRecorded implements Checker {
 
     private static final String NAME = "P5 loss is recorded";
 
@@ -28,7 +28,7 @@ final class P5LossIsRecorded implements Watch {
 
     @Override
     public void granted(VolumeId volume, long epoch) {
-        grantedAt.putIfAbsent(new Grant(volume, epoch), world.agenda().now());
+        grantedAt.putIfAbsent(new Grant(volume, epoch), world.eventQueue().now());
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.Set;
  * P5: a client that was told of a write's acknowledgement, and not yet of its flush, when a lossy
  * activation took it, gets an error on a flush before one succeeds.
  */
-final class P5LossIsTold implements Watch {
+final class P5LossIsTold implements Checker {
 
     private static final String NAME = "P5 loss is told";
 
@@ -53,10 +53,10 @@ final class P5LossIsTold implements Watch {
     }
 
     @Override
-    public void flushed(Tenure tenure, long begun) {
-        flushed.add(new Flushed(tenure.volume(), tenure.epoch(), begun, world.history().tick()));
+    public void flushed(CoordinatorEpoch coordinatorEpoch, long begun) {
+        flushed.add(new Flushed(coordinatorEpoch.volume(), coordinatorEpoch.epoch(), begun, world.history().tick()));
         unflushed.removeIf(
-                write -> write.at() < begun && tenure.volume().extents().contains(write.extent()));
+                write -> write.at() < begun && coordinatorEpoch.volume().extents().contains(write.extent()));
     }
 
     @Override

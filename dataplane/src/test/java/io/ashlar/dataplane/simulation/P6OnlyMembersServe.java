@@ -19,7 +19,7 @@ import java.util.Set;
  * P6: the in-sync set is never empty, only its members are read or copied from (since an override,
  * only those whom it named), and the epoch history grows strictly in both fields.
  */
-final class P6OnlyMembersServe implements Watch {
+final class P6OnlyMembersServe implements Checker {
 
     private static final String NAME = "P6 only members serve";
 
@@ -63,14 +63,14 @@ final class P6OnlyMembersServe implements Watch {
     }
 
     @Override
-    public void noted(Tenure tenure, Note note) {
-        if (note instanceof Note.MemberRemoved removed && world.current(tenure)) {
+    public void noted(CoordinatorEpoch coordinatorEpoch, Note note) {
+        if (note instanceof Note.MemberRemoved removed && world.current(coordinatorEpoch)) {
             members(removed.extent()).retainAll(world.row(removed.extent()).inSync());
         }
     }
 
     @Override
-    public void sent(Tenure tenure, ServerId server, ToMirror message) {
+    public void sent(CoordinatorEpoch coordinatorEpoch, ServerId server, ToMirror message) {
         boolean reads =
                 switch (message.request()) {
                     case MirrorRequest.Read _,
@@ -96,9 +96,9 @@ final class P6OnlyMembersServe implements Watch {
                             false;
                 };
         ExtentId extent = world.extentOf(message.mirror());
-        if (reads && world.current(tenure) && !members(extent).contains(message.mirror())) {
+        if (reads && world.current(coordinatorEpoch) && !members(extent).contains(message.mirror())) {
             throw new Violation(
-                    NAME, tenure + " reads from mirror " + message.mirror() + ", which is stale");
+                    NAME, coordinatorEpoch + " reads from mirror " + message.mirror() + ", which is stale");
         }
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * active resyncs by mirrors that are members no longer; nothing it proposes is applied, and the
  * mirror is listed anew by the next, which is judged then (seed 13504 of 2026-11-28).
  */
-final class P7ResyncIsExact implements Watch {
+final class P7ResyncIsExact implements Checker {
 
     private static final String NAME = "P7 resync is exact";
 
@@ -40,8 +40,8 @@ final class P7ResyncIsExact implements Watch {
     private static void compare(
             ModelMirror target, ModelMirror member, JournalRecord.ResyncStart start) {
         for (int block = 0; block < target.blocks(); block++) {
-            Cell good = member.cell(block);
-            Cell here = target.cell(block);
+            StoredBlock good = member.cell(block);
+            StoredBlock here = target.cell(block);
             if (good.seq() <= start.start().seq()
                     && !start.stale().contains(block)
                     && !good.rotten()

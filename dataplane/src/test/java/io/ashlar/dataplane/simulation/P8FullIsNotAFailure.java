@@ -9,7 +9,7 @@ import io.ashlar.dataplane.journal.JournalRecord;
  * sends data to a device that has told of no room for a while, and nobody is refused who asks when
  * all devices have had plenty for a while.
  */
-final class P8FullIsNotAFailure implements Watch {
+final class P8FullIsNotAFailure implements Checker {
 
     private static final String NAME = "P8 full is not a failure";
 

@@ -20,9 +20,9 @@ final class PlantedBugTest {
         long seed = Objects.requireNonNull(PlantedSeeds.stored().get(bug), "no seed" + RENEW);
 
         assertFalse(
-                Simulation.run(seed, bug.plant()).clean(),
+                Simulation.run(seed, bug.injector()).clean(),
                 () -> "seed " + seed + " does not find " + bug + " (" + bug.rule() + ")" + RENEW);
-        Simulation.Outcome without = Simulation.run(seed, Plant.NONE);
+        Simulation.Outcome without = Simulation.run(seed, BugInjector.NONE);
         assertTrue(without.clean(), without::report);
     }
 }

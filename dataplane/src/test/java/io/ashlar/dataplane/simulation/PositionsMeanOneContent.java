@@ -16,7 +16,7 @@ import java.util.Set;
  * A position (epoch, seq) means one content, for ever, on all mirrors; and no record of an epoch
  * exists before that epoch's activation.
  */
-final class PositionsMeanOneContent implements Watch {
+final class PositionsMeanOneContent implements Checker {
 
     private static final String NAME = "positions mean one content";
 

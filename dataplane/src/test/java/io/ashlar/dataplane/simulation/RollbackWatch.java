@@ -16,29 +16,29 @@ import java.util.function.Predicate;
 
 /** What one process does to find out that it was rolled back, and to have flushes recorded. */
 final class RollbackWatch {
-    private final Life life;
+    private final ServerProcess process;
     private final World world;
     private final ModelDevice device;
     private final Map<ExtentId, ExtentFlush> flushes = new LinkedHashMap<>();
 
-    RollbackWatch(Life life) {
-        this.life = life;
-        this.world = life.server().world();
-        this.device = life.server().device();
+    RollbackWatch(ServerProcess process) {
+        this.process = process;
+        this.world = process.server().world();
+        this.device = process.server().device();
     }
 
     /** Advances the device's generation; true if the device was rolled back. */
     boolean advance() {
         DeviceGeneration registered = world.metadata().generation(device.device());
         device.generation(
-                world.plant()
-                        .stores(device.generation().next(registered, world.chance().nextLong())));
+                world.injector()
+                        .stores(device.generation().next(registered, world.rng().nextLong())));
         return device.generation().rolledBack();
     }
 
     /** Reports every in-sync mirror of the device, until none is left. */
     void quarantine(Runnable then) {
-        device.mirrors().forEach(mirror -> mirror.suspect(world.agenda().now()));
+        device.mirrors().forEach(mirror -> mirror.suspect(world.eventQueue().now()));
         list(members -> {
             if (members.isEmpty()) {
                 device.generation(device.generation().reported());
@@ -53,8 +53,8 @@ final class RollbackWatch {
     void check(Predicate<InSyncMirror> lacksFlushedData) {
         Runnable again =
                 () ->
-                        life.after(
-                                world.chance().between(Nanos.seconds(1), Nanos.seconds(4)),
+                        process.after(
+                                world.rng().between(Nanos.seconds(1), Nanos.seconds(4)),
                                 () -> check(lacksFlushedData));
         list(members -> report(members.stream().filter(lacksFlushedData).toList(), again));
     }
@@ -63,7 +63,7 @@ final class RollbackWatch {
         AtomicBoolean over = new AtomicBoolean();
         world.metadata()
                 .ask(
-                        life,
+                        process,
                         new Query.ListInSyncMirrors(device.device(), 0),
                         answer -> {
                             if (answer instanceof Answer.InSyncMirrors page
@@ -71,7 +71,7 @@ final class RollbackWatch {
                                 then.accept(page.mirrors());
                             }
                         });
-        life.after(
+        process.after(
                 Nanos.seconds(1),
                 () -> {
                     if (!over.getAndSet(true)) {
@@ -84,10 +84,10 @@ final class RollbackWatch {
         if (members.isEmpty()) {
             then.run();
         } else {
-            new Errand(
-                            life,
-                            new Command.ReportRollback(life.holder(), device.device(), members),
-                            _ -> life.after(Nanos.millis(10), then))
+            new RetriedCommand(
+                            process,
+                            new Command.ReportRollback(process.holder(), device.device(), members),
+                            _ -> process.after(Nanos.millis(10), then))
                     .begin();
         }
     }
@@ -95,12 +95,12 @@ final class RollbackWatch {
     /** A coordinator of this process has completed a flush. The report may get lost. */
     void flushed(ExtentFlush flush) {
         if (flushes.isEmpty()) {
-            life.after(
-                    world.chance().skewed(Nanos.millis(100), Nanos.seconds(2)),
+            process.after(
+                    world.rng().skewed(Nanos.millis(100), Nanos.seconds(2)),
                     () -> {
                         world.metadata()
                                 .submit(
-                                        life,
+                                        process,
                                         new Command.RecordFlushes(List.copyOf(flushes.values())),
                                         _ -> {});
                         flushes.clear();

@@ -8,7 +8,7 @@ import io.ashlar.metadata.model.ExtentRow;
  * A mirror that was never rolled back is not taken for one, and has all that is recorded as
  * flushed.
  */
-final class RollbacksAreReal implements Watch {
+final class RollbacksAreReal implements Checker {
     private static final String NAME = "rollbacks are real";
 
     private final World world;

@@ -19,8 +19,8 @@ final class Server {
     private ModelDevice device;
     private int devices;
     private long replacedAt;
-    private Optional<Life> life = Optional.empty();
-    private long lives;
+    private Optional<ServerProcess> process = Optional.empty();
+    private long processes;
     private boolean cutFromMetadata;
     private boolean keptDown;
     private boolean dark;
@@ -31,15 +31,15 @@ final class Server {
         this.id = new ServerId("s" + number);
         this.clock =
                 new DriftingClock(
-                        world.agenda(), world.chance().between(0, Nanos.seconds(1_000_000)));
+                        world.eventQueue(), world.rng().between(0, Nanos.seconds(1_000_000)));
         this.device = newDevice();
     }
 
     private ModelDevice newDevice() {
         return new ModelDevice(
                 new DeviceId(new UUID(0xD, 100L * devices++ + number)),
-                world.agenda(),
-                world.chance().split(),
+                world.eventQueue(),
+                world.rng().split(),
                 world.watch());
     }
 
@@ -48,7 +48,7 @@ final class Server {
         stop("gets a new device", false);
         device.crash();
         device = newDevice();
-        replacedAt = world.agenda().now();
+        replacedAt = world.eventQueue().now();
     }
 
     /**
@@ -60,7 +60,7 @@ final class Server {
         stop("is rolled back" + (looksClean ? " cleanly" : ""), false);
         device.crash();
         device = image;
-        replacedAt = world.agenda().now();
+        replacedAt = world.eventQueue().now();
         for (ModelMirror mirror : image.mirrors()) {
             if (!looksClean) {
                 mirror.suspect(replacedAt);
@@ -110,8 +110,8 @@ final class Server {
     }
 
     /** The process that runs now. */
-    Optional<Life> life() {
-        return life;
+    Optional<ServerProcess> process() {
+        return process;
     }
 
     boolean cutFromMetadata() {
@@ -124,7 +124,7 @@ final class Server {
 
     /** Whether it runs and its process does not, so that it refuses connections. */
     boolean refuses() {
-        return life.isEmpty() && !dark;
+        return process.isEmpty() && !dark;
     }
 
     /** While it is kept down nothing starts it. */
@@ -134,11 +134,11 @@ final class Server {
 
     /** Starts a process, unless one runs. */
     void start() {
-        if (life.isEmpty() && !keptDown) {
-            lives++;
-            world.trace().add(id.name(), "starts process " + lives);
-            Life begun = new Life(this, world.plant().nonce(this, number * 1_000L + lives));
-            life = Optional.of(begun);
+        if (process.isEmpty() && !keptDown) {
+            processes++;
+            world.trace().add(id.name(), "starts process " + processes);
+            ServerProcess begun = new ServerProcess(this, world.injector().nonce(this, number * 1_000L + processes));
+            process = Optional.of(begun);
             begun.begin();
         }
     }
@@ -162,10 +162,10 @@ final class Server {
     }
 
     private void stop(String how, boolean silently) {
-        life.ifPresent(ending -> {
+        process.ifPresent(ending -> {
             world.trace().add(id.name(), how);
             ending.end();
-            life = Optional.empty();
+            process = Optional.empty();
             dark = silently;
             world.network().died(ending, silently);
         });

@@ -37,25 +37,25 @@ record Setup(
         boolean clones,
         long idleAfter) {
 
-    static Setup draw(Chance chance) {
-        int servers = (int) chance.between(2, 5);
-        int volumes = chance.oneIn(2) ? 1 : (int) chance.between(2, 3);
-        int mirrors = chance.oneIn(12) ? 1 : (int) chance.between(2, Math.min(3, servers));
+    static Setup draw(SeededRandom rng) {
+        int servers = (int) rng.between(2, 5);
+        int volumes = rng.oneIn(2) ? 1 : (int) rng.between(2, 3);
+        int mirrors = rng.oneIn(12) ? 1 : (int) rng.between(2, Math.min(3, servers));
         return new Setup(
                 servers,
                 mirrors,
-                (int) chance.between(1, mirrors),
+                (int) rng.between(1, mirrors),
                 volumes,
-                chance.oneIn(3) ? 2 : 1,
-                (int) chance.between(2, volumes > 1 ? 2 : 4),
-                Math.max(volumes, (int) chance.between(2, 4)),
-                (int) chance.between(1, 2),
-                chance.between(1, 64) << 20,
-                Duration.ofMillis(chance.between(600, 5000)),
-                Duration.ofMillis(chance.between(500, 6000)),
-                chance.between(Nanos.seconds(4), Nanos.seconds(14)),
-                chance.oneIn(4),
-                chance.oneIn(2) ? Timing.DEFAULT.idleAfter() : Nanos.millis(chance.between(1, 60)));
+                rng.oneIn(3) ? 2 : 1,
+                (int) rng.between(2, volumes > 1 ? 2 : 4),
+                Math.max(volumes, (int) rng.between(2, 4)),
+                (int) rng.between(1, 2),
+                rng.between(1, 64) << 20,
+                Duration.ofMillis(rng.between(600, 5000)),
+                Duration.ofMillis(rng.between(500, 6000)),
+                rng.between(Nanos.seconds(4), Nanos.seconds(14)),
+                rng.oneIn(4),
+                rng.oneIn(2) ? Timing.DEFAULT.idleAfter() : Nanos.millis(rng.between(1, 60)));
     }
 
     /** Units of each volume. */

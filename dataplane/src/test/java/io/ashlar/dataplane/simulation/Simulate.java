@@ -67,7 +67,7 @@ final class Simulate {
 
     private static boolean replay(long seed, int lines) {
         int shown = lines > 0 ? lines : TRACE_SHOWN;
-        Simulation.Outcome outcome = Simulation.run(seed, Plant.NONE, shown);
+        Simulation.Outcome outcome = Simulation.run(seed, BugInjector.NONE, shown);
         report(outcome);
         return outcome.clean();
     }
@@ -102,7 +102,7 @@ final class Simulate {
     }
 
     private static boolean finds(long seed, PlantedBug bug) {
-        Optional<Violation> found = Simulation.run(seed, bug.plant()).violation();
+        Optional<Violation> found = Simulation.run(seed, bug.injector()).violation();
         found.ifPresent(violation ->
                 System.out.printf("%-30s found by seed %5d: %s%n", bug, seed, violation.check()));
         return found.isPresent();
@@ -158,7 +158,7 @@ final class Simulate {
                 () -> {
                     long seed = next.getAndIncrement();
                     while (seed < to && System.nanoTime() - end < 0) {
-                        tally.add(Simulation.run(seed, Plant.NONE));
+                        tally.add(Simulation.run(seed, BugInjector.NONE));
                         seed = next.getAndIncrement();
                     }
                 };

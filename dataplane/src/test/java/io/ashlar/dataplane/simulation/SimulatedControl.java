@@ -21,35 +21,35 @@ import java.util.function.Consumer;
  */
 final class SimulatedControl implements ControlPlane {
 
-    private final Life life;
+    private final ServerProcess process;
     private final World world;
 
-    SimulatedControl(Life life) {
-        this.life = life;
-        this.world = life.server().world();
+    SimulatedControl(ServerProcess process) {
+        this.process = process;
+        this.world = process.server().world();
     }
 
     @Override
     public void submit(Command command, Consumer<Answer> answer) {
-        Errand errand = new Errand(life, command, answer);
+        RetriedCommand retriedCommand = new RetriedCommand(process, command, answer);
         switch (command) {
             case Command.OriginCopied copied ->
-                    ModelOrigin.copied(life.tenures().latest(copied.volume()), answer);
-            case Command.GiveUpSnapshot snapshot -> world.plant().giveUp(snapshot, errand);
-            case Command.ReleaseLease _ -> world.plant().release(errand, answer);
-            default -> errand.begin();
+                    ModelOrigin.copied(process.coordinatorEpochs().latest(copied.volume()), answer);
+            case Command.GiveUpSnapshot snapshot -> world.injector().giveUp(snapshot, retriedCommand);
+            case Command.ReleaseLease _ -> world.injector().release(retriedCommand, answer);
+            default -> retriedCommand.begin();
         }
     }
 
     @Override
     public void flushed(ExtentFlush flush) {
-        life.rollbacks().flushed(flush);
+        process.rollbacks().flushed(flush);
     }
 
     @Override
     public void acquire(VolumeId volume, Consumer<Answer> answer) {
-        Command command = new Command.AcquireLease(volume, life.holder(), false);
-        new Errand(life, command, given -> answer.accept(withOrigin(given))).begin();
+        Command command = new Command.AcquireLease(volume, process.holder(), false);
+        new RetriedCommand(process, command, given -> answer.accept(withOrigin(given))).begin();
     }
 
     private Answer withOrigin(Answer answer) {
@@ -62,35 +62,35 @@ final class SimulatedControl implements ControlPlane {
     public void propose(
             Command.MemberChange change,
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {
-        Errand errand =
-                new Errand(
-                        life,
+        RetriedCommand retriedCommand =
+                new RetriedCommand(
+                        process,
                         new Command.ChangeMembers(List.of(change)),
                         given -> {
                             if (given instanceof Answer.MembersChanged changed) {
                                 answer.accept(change, changed.results().getFirst());
                             }
                         });
-        world.plant()
+        world.injector()
                 .propose(
-                        life.tenures().latest(world.row(change.extent()).volume()), change, errand);
+                        process.coordinatorEpochs().latest(world.row(change.extent()).volume()), change, retriedCommand);
     }
 
     @Override
     public void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer) {
-        Tenure from = life.tenures().latest(step.volume());
-        new Errand(life, step, given -> advanced(from, step, given, answer)).begin();
+        CoordinatorEpoch from = process.coordinatorEpochs().latest(step.volume());
+        new RetriedCommand(process, step, given -> advanced(from, step, given, answer)).begin();
     }
 
     /** Asks until all are as far, or never will be. */
     private void advanced(
-            Tenure from, Command.AdvanceSnapshot step, Answer last, Consumer<Answer> answer) {
+            CoordinatorEpoch from, Command.AdvanceSnapshot step, Answer last, Consumer<Answer> answer) {
         if (from.over()
                 || !(last instanceof Answer.Snapshots(List<SnapshotRow> group))
                 || group.isEmpty()) {
             answer.accept(new Answer.Rejected(ErrorCode.NOT_FOUND, "the snapshots were given up"));
-        } else if (world.plant().reached(group, step.stage())) {
-            world.plant().advanced(from, step);
+        } else if (world.injector().reached(group, step.stage())) {
+            world.injector().advanced(from, step);
             answer.accept(new Answer.Done());
         } else {
             SnapshotId first = group.getFirst().group().orElseThrow().first();
@@ -125,7 +125,7 @@ final class SimulatedControl implements ControlPlane {
                         then.accept(answer);
                     }
                 };
-        world.metadata().ask(life, query, answer -> once.accept(Optional.of(answer)));
-        life.after(patience, () -> once.accept(Optional.empty()));
+        world.metadata().ask(process, query, answer -> once.accept(Optional.of(answer)));
+        process.after(patience, () -> once.accept(Optional.empty()));
     }
 }

@@ -18,21 +18,21 @@ import java.util.concurrent.TimeUnit;
  */
 final class SimulatedLoop extends AbstractEventExecutor implements EventLoop {
 
-    private final Life life;
+    private final ServerProcess process;
 
-    SimulatedLoop(Life life) {
-        this.life = life;
+    SimulatedLoop(ServerProcess process) {
+        this.process = process;
     }
 
     @Override
     public void execute(Runnable task) {
-        life.after(0, task);
+        process.after(0, task);
     }
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        Timer timer = new Timer(life.now() + unit.toNanos(delay));
-        life.after(
+        Timer timer = new Timer(process.now() + unit.toNanos(delay));
+        process.after(
                 unit.toNanos(delay),
                 () -> {
                     if (timer.setUncancellable()) {
@@ -53,7 +53,7 @@ final class SimulatedLoop extends AbstractEventExecutor implements EventLoop {
 
         @Override
         public long getDelay(TimeUnit unit) {
-            return unit.convert(at - life.now(), TimeUnit.NANOSECONDS);
+            return unit.convert(at - process.now(), TimeUnit.NANOSECONDS);
         }
 
         @Override

@@ -68,34 +68,34 @@ final class Simulation {
 
     private final long seed;
     private final World world;
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final Nemesis nemesis;
 
-    private Simulation(long seed, Plant plant, int traceLines) {
+    private Simulation(long seed, BugInjector injector, int traceLines) {
         this.seed = seed;
-        this.world = new World(seed, plant, traceLines);
-        this.agenda = world.agenda();
+        this.world = new World(seed, injector, traceLines);
+        this.eventQueue = world.eventQueue();
         this.nemesis = new Nemesis(world);
     }
 
-    static Outcome run(long seed, Plant plant) {
-        return run(seed, plant, TRACE_LINES);
+    static Outcome run(long seed, BugInjector injector) {
+        return run(seed, injector, TRACE_LINES);
     }
 
     /** Keeps so many of the last events for the case of a violation. */
-    static Outcome run(long seed, Plant plant, int traceLines) {
-        return new Simulation(seed, plant, traceLines).run();
+    static Outcome run(long seed, BugInjector injector, int traceLines) {
+        return new Simulation(seed, injector, traceLines).run();
     }
 
     private Outcome run() {
         Optional<Violation> violation = Optional.empty();
         try {
             begin();
-            agenda.runUntil(world.setup().faultsFor());
+            eventQueue.runUntil(world.setup().faultsFor());
             nemesis.relent();
             recover();
-            if (world.lull().lasts()) {
-                world.lull().end();
+            if (world.idlePeriod().lasts()) {
+                world.idlePeriod().end();
                 recover(); // some faults show only when somebody asks
             }
             world.snapshotter().stop();
@@ -104,7 +104,7 @@ final class Simulation {
             becomeQuiet();
             new AnyServerServes(world).check();
             new Linearizability(world).check();
-            new GoingBack(world).check();
+            new ChangedBlocksAreExact(world).check();
         } catch (Violation found) {
             violation = Optional.of(found);
         } catch (RuntimeException broken) { // the code under test gave up: as bad as a violation
@@ -114,7 +114,7 @@ final class Simulation {
         }
         List<String> trace = violation.isPresent() ? world.trace().text() : List.of();
         return new Outcome(
-                seed, violation, trace, agenda.now(), agenda.steps(), world.completions());
+                seed, violation, trace, eventQueue.now(), eventQueue.steps(), world.completions());
     }
 
     private void begin() {
@@ -123,24 +123,24 @@ final class Simulation {
         world.servers().forEach(Server::start);
         world.clients().forEach(Client::connect);
         nemesis.begin();
-        world.lull().plan(world.chance().split(), world.setup().faultsFor());
+        world.idlePeriod().plan(world.rng().split(), world.setup().faultsFor());
         world.snapshotter().begin();
         sample();
     }
 
     private void sample() {
         world.watch().sampled();
-        agenda.after(SAMPLE_EVERY, this::sample);
+        eventQueue.after(SAMPLE_EVERY, this::sample);
     }
 
     private void recover() {
-        long bound = agenda.now() + RECOVERY_BOUND;
-        long wellSince = agenda.now();
-        while (agenda.now() - wellSince < LATE_NEWS) {
-            agenda.runUntil(agenda.now() + Nanos.millis(100));
+        long bound = eventQueue.now() + RECOVERY_BOUND;
+        long wellSince = eventQueue.now();
+        while (eventQueue.now() - wellSince < LATE_NEWS) {
+            eventQueue.runUntil(eventQueue.now() + Nanos.millis(100));
             world.allIsWell(recovered());
             if (!world.allIsWell()) {
-                wellSince = agenda.now();
+                wellSince = eventQueue.now();
                 if (wellSince > bound) {
                     throw new Violation(LIVENESS, "not recovered: " + world.rows() + unserved(0));
                 }
@@ -162,7 +162,7 @@ final class Simulation {
     /** Clients that are not attached, or have waited for longer than {@code bound}. */
     private List<String> unserved(long bound) {
         return world.clients().stream()
-                .filter(client -> client.visit().isEmpty() || waitsFor(client) > bound)
+                .filter(client -> client.clientConnection().isEmpty() || waitsFor(client) > bound)
                 .map(client -> client + " waits " + Nanos.text(waitsFor(client)))
                 .toList();
     }
@@ -171,8 +171,8 @@ final class Simulation {
     private long waitsFor(Client client) {
         long longest = 0;
         for (Lane lane : client.lanes()) {
-            long since = lane.waitingSince().orElse(agenda.now());
-            longest = Math.max(longest, agenda.now() - since);
+            long since = lane.waitingSince().orElse(eventQueue.now());
+            longest = Math.max(longest, eventQueue.now() - since);
         }
         return longest;
     }
@@ -192,11 +192,11 @@ final class Simulation {
         world.becameCalm();
         List<Long> epochs = leaseEpochs();
         List<List<MirrorId>> inSync = inSync();
-        Chance chance = new Chance(seed);
+        SeededRandom rng = new SeededRandom(seed);
         // What is on its way when a device fills up has room: a clone copies page by page.
         int copied = world.setup().clones() ? world.setup().volumes() * Blocks.PER_PAGE : 0;
         long margin = (long) ModelDevice.MARGIN + copied;
-        world.servers().forEach(s -> s.device().room(chance.between(0, 4), margin));
+        world.servers().forEach(s -> s.device().room(rng.between(0, 4), margin));
         serveFor(Nanos.millis(1500), P8_BOUND, FULL);
         world.servers().forEach(s -> s.device().roomAgain());
         serveFor(Nanos.millis(1500), P8_BOUND, FULL);
@@ -215,9 +215,9 @@ final class Simulation {
 
     /** Every client is attached and gets its answers within {@code bound}. */
     private void serveFor(long time, long bound, String promise) {
-        long until = agenda.now() + time;
-        while (agenda.now() < until) {
-            agenda.runUntil(agenda.now() + Nanos.millis(250));
+        long until = eventQueue.now() + time;
+        while (eventQueue.now() < until) {
+            eventQueue.runUntil(eventQueue.now() + Nanos.millis(250));
             List<String> unserved = unserved(bound);
             if (!unserved.isEmpty()) {
                 throw new Violation(promise, "not served: " + unserved);
@@ -227,14 +227,14 @@ final class Simulation {
 
     private void becomeQuiet() {
         world.clients().forEach(Client::stop);
-        long bound = agenda.now() + Nanos.seconds(3);
+        long bound = eventQueue.now() + Nanos.seconds(3);
         while (!world.clients().stream().allMatch(Client::idle)) {
-            if (agenda.now() > bound) {
+            if (eventQueue.now() > bound) {
                 throw new Violation(LIVENESS, "requests without an answer: " + unserved(0));
             }
-            agenda.runUntil(agenda.now() + Nanos.millis(50));
+            eventQueue.runUntil(eventQueue.now() + Nanos.millis(50));
         }
-        agenda.runUntil(agenda.now() + Nanos.millis(500));
+        eventQueue.runUntil(eventQueue.now() + Nanos.millis(500));
         world.watch().sampled();
         world.watch().quiet();
     }

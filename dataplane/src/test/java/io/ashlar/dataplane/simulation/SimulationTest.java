@@ -15,7 +15,7 @@ final class SimulationTest {
     void keepsEveryPromiseUnderFaults() {
         long answers = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
-            Simulation.Outcome outcome = Simulation.run(seed, Plant.NONE);
+            Simulation.Outcome outcome = Simulation.run(seed, BugInjector.NONE);
             assertEquals(List.of(), List.copyOf(outcome.trace()), outcome::report);
             answers += outcome.answers();
         }
@@ -25,14 +25,14 @@ final class SimulationTest {
     /** A frozen server reads it when the client has its next connection already. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {
-        Simulation.Outcome outcome = Simulation.run(5_300_192_271L, Plant.NONE);
+        Simulation.Outcome outcome = Simulation.run(5_300_192_271L, BugInjector.NONE);
         assertTrue(outcome.clean(), outcome::report);
     }
 
     @Test
     void runsASeedTheSameWayEveryTime() {
-        Simulation.Outcome once = Simulation.run(7, Plant.NONE);
-        Simulation.Outcome again = Simulation.run(7, Plant.NONE);
+        Simulation.Outcome once = Simulation.run(7, BugInjector.NONE);
+        Simulation.Outcome again = Simulation.run(7, BugInjector.NONE);
         assertEquals(once, again);
     }
 }

@@ -17,19 +17,19 @@ final class SnapshotClient implements SnapshotReader.Port, Link.Owner {
 
     private static final long TICK = Nanos.millis(100);
 
-    private final Life life;
+    private final ServerProcess process;
     private final World world;
     private final Volume volume;
     private final SnapshotReader reader;
     private final Map<ServerId, Link> links = new HashMap<>();
     private boolean over;
 
-    SnapshotClient(Life life, Volume volume, VolumeView view, SnapshotRow snapshot) {
-        this.life = life;
-        this.world = life.server().world();
+    SnapshotClient(ServerProcess process, Volume volume, VolumeView view, SnapshotRow snapshot) {
+        this.process = process;
+        this.world = process.server().world();
         this.volume = volume;
         this.reader =
-                new SnapshotReader(view, snapshot, life.server().id(), snapshot.id().value(), this);
+                new SnapshotReader(view, snapshot, process.server().id(), snapshot.id().value(), this);
         tick();
     }
 
@@ -40,7 +40,7 @@ final class SnapshotClient implements SnapshotReader.Port, Link.Owner {
     private void tick() {
         if (!over) {
             reader.tick();
-            life.after(TICK, this::tick);
+            process.after(TICK, this::tick);
         }
     }
 
@@ -50,20 +50,20 @@ final class SnapshotClient implements SnapshotReader.Port, Link.Owner {
     }
 
     @Override
-    public Life life() {
-        return life;
+    public ServerProcess process() {
+        return process;
     }
 
     @Override
     public long now() {
-        return life.now();
+        return process.now();
     }
 
     @Override
     public boolean linked(ServerId to) {
         Server server = world.server(to);
-        if (!links.containsKey(to) && world.network().reaches(life, server)) {
-            links.put(to, world.network().link(this, server.life().orElseThrow()));
+        if (!links.containsKey(to) && world.network().reaches(process, server)) {
+            links.put(to, world.network().link(this, server.process().orElseThrow()));
         }
         return links.containsKey(to);
     }
@@ -88,7 +88,7 @@ final class SnapshotClient implements SnapshotReader.Port, Link.Owner {
     public void refresh() {
         world.metadata()
                 .ask(
-                        life,
+                        process,
                         new Query.ReadVolume(volume.id()),
                         answer -> {
                             if (answer instanceof Answer.Volume shown) {

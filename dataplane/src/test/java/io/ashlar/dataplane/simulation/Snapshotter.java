@@ -19,18 +19,18 @@ final class Snapshotter {
     private static final long SALT = 0x534e4150L;
 
     private final World world;
-    private final Chance chance;
+    private final SeededRandom rng;
     private final Map<String, Long> askedAt = new HashMap<>();
     private int made;
     private boolean over;
 
     Snapshotter(World world) {
         this.world = world;
-        this.chance = new Chance(world.seed() ^ SALT);
+        this.rng = new SeededRandom(world.seed() ^ SALT);
     }
 
     void begin() {
-        if (chance.oneIn(2)) {
+        if (rng.oneIn(2)) {
             later();
         }
     }
@@ -46,7 +46,7 @@ final class Snapshotter {
     }
 
     private void later() {
-        world.agenda().after(chance.skewed(Nanos.millis(50), Nanos.seconds(3)), this::act);
+        world.eventQueue().after(rng.skewed(Nanos.millis(50), Nanos.seconds(3)), this::act);
     }
 
     private void act() {
@@ -54,7 +54,7 @@ final class Snapshotter {
             return;
         }
         if (!world.metadata().isDown()) {
-            if (chance.oneIn(4)) {
+            if (rng.oneIn(4)) {
                 deleteOne();
             } else {
                 take();
@@ -66,8 +66,8 @@ final class Snapshotter {
     private void take() {
         String name = "s" + ++made;
         askedAt.put(name, world.history().tick());
-        boolean together = world.volumes().size() > 1 && chance.oneIn(2);
-        List<Volume> volumes = together ? world.volumes() : List.of(chance.pick(world.volumes()));
+        boolean together = world.volumes().size() > 1 && rng.oneIn(2);
+        List<Volume> volumes = together ? world.volumes() : List.of(rng.pick(world.volumes()));
         List<Command.WantedSnapshot> wanted =
                 volumes.stream()
                         .map(volume -> new Command.WantedSnapshot(volume.name(), name))
@@ -79,7 +79,7 @@ final class Snapshotter {
         List<SnapshotRow> rows = new ArrayList<>();
         world.metadata().tables().snapshots().rows().forEach(rows::add);
         if (!rows.isEmpty()) {
-            SnapshotRow row = chance.pick(rows);
+            SnapshotRow row = rng.pick(rows);
             submit(new Command.DeleteSnapshot(world.volume(row.volume()).name(), row.name()));
         }
     }

@@ -9,25 +9,25 @@ import java.util.function.BooleanSupplier;
  */
 final class Stream {
 
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private final BooleanSupplier blocked;
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
     private long lastArrival;
     private long endsAt = Long.MAX_VALUE;
     private long stalledUntil;
 
-    Stream(Agenda agenda, BooleanSupplier blocked) {
-        this.agenda = agenda;
+    Stream(EventQueue eventQueue, BooleanSupplier blocked) {
+        this.eventQueue = eventQueue;
         this.blocked = blocked;
     }
 
     void send(long delay, Runnable arrival) {
-        lastArrival = Math.max(lastArrival, agenda.now() + delay);
-        agenda.at(lastArrival, () -> arrive(arrival));
+        lastArrival = Math.max(lastArrival, eventQueue.now() + delay);
+        eventQueue.at(lastArrival, () -> arrive(arrival));
     }
 
     private void arrive(Runnable arrival) {
-        if (agenda.now() > endsAt) {
+        if (eventQueue.now() > endsAt) {
             return;
         }
         if (waits() || !held.isEmpty()) {
@@ -38,18 +38,18 @@ final class Stream {
     }
 
     private boolean waits() {
-        return agenda.now() < stalledUntil || blocked.getAsBoolean();
+        return eventQueue.now() < stalledUntil || blocked.getAsBoolean();
     }
 
     /** What is under way was lost, and is sent again only by then. */
     void stallUntil(long time) {
         stalledUntil = time;
-        agenda.at(time, this::release);
+        eventQueue.at(time, this::release);
     }
 
     /** The network is whole again: what waited arrives. */
     void release() {
-        while (!held.isEmpty() && !waits() && agenda.now() <= endsAt) {
+        while (!held.isEmpty() && !waits() && eventQueue.now() <= endsAt) {
             held.remove().run();
         }
     }

@@ -4,7 +4,7 @@ package io.ashlar.dataplane.simulation;
  * H12: a takeover finds the changes with which it rolls the others forward. A device keeps those
  * above the floor that it was told of, whatever its cleaner moves, and drops all others at once.
  */
-final class TailsAreKept implements Watch {
+final class TailsAreKept implements Checker {
 
     private static final String NAME = "tails are kept";
 

@@ -9,16 +9,16 @@ final class Trace {
     private record Line(long at, String where, Object what) {}
 
     private final Line[] lines;
-    private final Agenda agenda;
+    private final EventQueue eventQueue;
     private int next;
 
-    Trace(Agenda agenda, int length) {
-        this.agenda = agenda;
+    Trace(EventQueue eventQueue, int length) {
+        this.eventQueue = eventQueue;
         lines = new Line[length];
     }
 
     void add(String where, Object what) {
-        lines[next++ % lines.length] = new Line(agenda.now(), where, what);
+        lines[next++ % lines.length] = new Line(eventQueue.now(), where, what);
     }
 
     List<String> text() {

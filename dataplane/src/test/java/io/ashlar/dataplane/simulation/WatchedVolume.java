@@ -12,13 +12,13 @@ import java.util.List;
 /** Shows the checkers what a coordinator answers over one of its attachments. */
 final class WatchedVolume implements AttachedVolume {
 
-    private final Tenure tenure;
+    private final CoordinatorEpoch coordinatorEpoch;
     private final AttachedVolume volume;
 
-    WatchedVolume(Tenure tenure, AttachedVolume volume) {
-        this.tenure = tenure;
+    WatchedVolume(CoordinatorEpoch coordinatorEpoch, AttachedVolume volume) {
+        this.coordinatorEpoch = coordinatorEpoch;
         this.volume = volume;
-        tenure.attachments().add(volume);
+        coordinatorEpoch.attachments().add(volume);
     }
 
     @Override
@@ -38,9 +38,9 @@ final class WatchedVolume implements AttachedVolume {
 
     @Override
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
-        int first = tenure.volume().unit(offset);
+        int first = coordinatorEpoch.volume().unit(offset);
         Op.Write op = new Op.Write(first, data.length / Content.UNIT, Content.stamp(data, 0), fua);
-        volume.write(offset, data, fua, watched(reply, () -> world().watch().executed(tenure, op)));
+        volume.write(offset, data, fua, watched(reply, () -> world().watch().executed(coordinatorEpoch, op)));
     }
 
     @Override
@@ -56,7 +56,7 @@ final class WatchedVolume implements AttachedVolume {
     @Override
     public void flush(Reply<Done> reply) {
         long begun = world().history().tick();
-        volume.flush(watched(reply, () -> world().watch().flushed(tenure, begun)));
+        volume.flush(watched(reply, () -> world().watch().flushed(coordinatorEpoch, begun)));
     }
 
     @Override
@@ -65,7 +65,7 @@ final class WatchedVolume implements AttachedVolume {
     }
 
     private World world() {
-        return tenure.world();
+        return coordinatorEpoch.world();
     }
 
     private <T> Reply<T> watched(Reply<T> reply, Runnable onDone) {
@@ -86,9 +86,9 @@ final class WatchedVolume implements AttachedVolume {
     }
 
     private void answers() {
-        world().watch().served(tenure);
-        if (tenure.over()) {
-            throw new Violation("P2 fencing", tenure + " answered after it had stepped down");
+        world().watch().served(coordinatorEpoch);
+        if (coordinatorEpoch.over()) {
+            throw new Violation("P2 fencing", coordinatorEpoch + " answered after it had stepped down");
         }
     }
 
@@ -106,15 +106,15 @@ final class WatchedVolume implements AttachedVolume {
     public void onLost(Runnable action) {
         Runnable tell =
                 () -> {
-                    tenure.attachments().remove(volume);
+                    coordinatorEpoch.attachments().remove(volume);
                     action.run();
                 };
-        volume.onLost(() -> world().plant().lost(tenure, tell));
+        volume.onLost(() -> world().injector().lost(coordinatorEpoch, tell));
     }
 
     @Override
     public void detach() {
-        tenure.attachments().remove(volume);
+        coordinatorEpoch.attachments().remove(volume);
         volume.detach();
     }
 }

@@ -22,57 +22,57 @@ final class Workload {
     private final boolean longTrims;
     private long nextStamp = 1;
 
-    Workload(Volume volume, Chance chance) {
+    Workload(Volume volume, SeededRandom rng) {
         volumeUnits = volume.units();
         firstUnit = volume.firstUnit();
-        slowest = chance.between(Nanos.millis(20), Nanos.millis(600));
-        readPercent = (int) chance.between(20, 55);
-        flushPercent = chance.oneIn(3) ? 30 : 8;
-        longTrims = chance.oneIn(2);
+        slowest = rng.between(Nanos.millis(20), Nanos.millis(600));
+        readPercent = (int) rng.between(20, 55);
+        flushPercent = rng.oneIn(3) ? 30 : 8;
+        longTrims = rng.oneIn(2);
         int pages = volumeUnits / PAGE_UNITS;
-        int count = (int) chance.between(2, 5);
+        int count = (int) rng.between(2, 5);
         for (int i = 0; i < count; i++) {
-            int page = chance.below(pages);
-            int nearEnd = PAGE_UNITS - 2 * (int) chance.between(1, SPOT_BLOCKS);
-            int within = chance.oneIn(2) ? nearEnd : 2 * chance.below(Blocks.PER_PAGE);
+            int page = rng.below(pages);
+            int nearEnd = PAGE_UNITS - 2 * (int) rng.between(1, SPOT_BLOCKS);
+            int within = rng.oneIn(2) ? nearEnd : 2 * rng.below(Blocks.PER_PAGE);
             int last = volumeUnits - SPOT_BLOCKS * Content.UNITS_PER_BLOCK;
             spots.add(Math.min(page * PAGE_UNITS + within, last));
         }
     }
 
-    long pause(Chance chance) {
-        return chance.skewed(Nanos.micros(200), slowest);
+    long pause(SeededRandom rng) {
+        return rng.skewed(Nanos.micros(200), slowest);
     }
 
-    Op next(Chance chance) {
-        int kind = chance.below(100);
-        int spot = chance.pick(spots);
+    Op next(SeededRandom rng) {
+        int kind = rng.below(100);
+        int spot = rng.pick(spots);
         int spotUnits = SPOT_BLOCKS * Content.UNITS_PER_BLOCK;
-        int offset = chance.below(spotUnits);
-        int units = 1 + chance.below(Math.min(6, spotUnits - offset));
-        if (chance.oneIn(2)) { // whole blocks more often than not
+        int offset = rng.below(spotUnits);
+        int units = 1 + rng.below(Math.min(6, spotUnits - offset));
+        if (rng.oneIn(2)) { // whole blocks more often than not
             offset &= ~1;
             units = Math.min((units + 1) & ~1, spotUnits - offset);
         }
         int first = firstUnit + spot + offset;
-        boolean fua = chance.oneIn(10);
+        boolean fua = rng.oneIn(10);
         if (kind < readPercent) {
-            return chance.oneIn(12) ? new Op.Survey(first, units) : new Op.Read(first, units);
+            return rng.oneIn(12) ? new Op.Survey(first, units) : new Op.Read(first, units);
         }
         if (kind < readPercent + flushPercent) {
             return new Op.Flush();
         }
         if (kind < readPercent + flushPercent + 6) {
-            return longTrims && chance.oneIn(12)
-                    ? longTrim(chance)
-                    : new Op.Zero(first, units, chance.oneIn(2), fua);
+            return longTrims && rng.oneIn(12)
+                    ? longTrim(rng)
+                    : new Op.Zero(first, units, rng.oneIn(2), fua);
         }
         return new Op.Write(first, units, nextStamp++, fua);
     }
 
-    private Op longTrim(Chance chance) {
-        int first = 2 * chance.below(volumeUnits / 2);
-        int units = Math.min(2 * (int) chance.between(100, 700), volumeUnits - first);
+    private Op longTrim(SeededRandom rng) {
+        int first = 2 * rng.below(volumeUnits / 2);
+        int units = Math.min(2 * (int) rng.between(100, 700), volumeUnits - first);
         return new Op.Zero(firstUnit + first, units, true, false);
     }
 }

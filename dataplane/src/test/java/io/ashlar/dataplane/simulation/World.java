@@ -29,14 +29,14 @@ final class World {
 
     static final ClusterId CLUSTER = new ClusterId(new UUID(7, 7));
 
-    private final Agenda agenda = new Agenda();
-    private final Lull lull = new Lull(agenda);
+    private final EventQueue eventQueue = new EventQueue();
+    private final IdlePeriod idlePeriod = new IdlePeriod(eventQueue);
     private final Trace trace;
     private final History history = new History();
     private final long seed;
-    private final Chance chance;
+    private final SeededRandom rng;
     private final Setup setup;
-    private final Plant plant;
+    private final BugInjector injector;
     private final Checks checks;
     private final Network network;
     private final MetadataGroup metadata;
@@ -54,14 +54,14 @@ final class World {
     private boolean calm;
     private boolean allIsWell;
 
-    World(long seed, Plant plant, int traceLines) {
+    World(long seed, BugInjector injector, int traceLines) {
         this.seed = seed;
-        this.trace = new Trace(agenda, traceLines);
-        this.chance = new Chance(seed);
-        this.plant = plant;
-        this.setup = Setup.draw(chance.split());
+        this.trace = new Trace(eventQueue, traceLines);
+        this.rng = new SeededRandom(seed);
+        this.injector = injector;
+        this.setup = Setup.draw(rng.split());
         this.checks = new Checks();
-        this.network = new Network(agenda, chance.split());
+        this.network = new Network(eventQueue, rng.split());
         this.metadata = new MetadataGroup(this);
         for (int i = 0; i < setup.servers(); i++) {
             Server server = new Server(this, i);
@@ -114,15 +114,15 @@ final class World {
         volumes.put(volume.id(), volume);
         extents.addAll(volume.extents());
         locations.putAll(view.locations());
-        workloads.put(volume, new Workload(volume, chance.split()));
+        workloads.put(volume, new Workload(volume, rng.split()));
     }
 
-    Lull lull() {
-        return lull;
+    IdlePeriod idlePeriod() {
+        return idlePeriod;
     }
 
-    Agenda agenda() {
-        return agenda;
+    EventQueue eventQueue() {
+        return eventQueue;
     }
 
     Trace trace() {
@@ -133,8 +133,8 @@ final class World {
         return history;
     }
 
-    Chance chance() {
-        return chance;
+    SeededRandom rng() {
+        return rng;
     }
 
     long seed() {
@@ -145,11 +145,11 @@ final class World {
         return setup;
     }
 
-    Plant plant() {
-        return plant;
+    BugInjector injector() {
+        return injector;
     }
 
-    Watch watch() {
+    Checker watch() {
         return checks;
     }
 
@@ -219,8 +219,8 @@ final class World {
     }
 
     /** Whether a coordinator has the newest grant. */
-    boolean current(Tenure tenure) {
-        return tenure.epoch() == leaseEpoch(tenure.volume().id());
+    boolean current(CoordinatorEpoch coordinatorEpoch) {
+        return coordinatorEpoch.epoch() == leaseEpoch(coordinatorEpoch.volume().id());
     }
 
     ExtentId extentOf(MirrorId mirror) {
@@ -279,25 +279,25 @@ final class World {
     }
 
     /** Every coordinator that has not stepped down. */
-    List<Tenure> tenures() {
-        List<Tenure> all = new ArrayList<>(); // asked for at every answer: no streams
+    List<CoordinatorEpoch> coordinatorEpochs() {
+        List<CoordinatorEpoch> all = new ArrayList<>(); // asked for at every answer: no streams
         for (Server server : serverList) {
-            if (server.life().isPresent()) {
-                server.life().get().tenures().running().forEach(all::add);
+            if (server.process().isPresent()) {
+                server.process().get().coordinatorEpochs().running().forEach(all::add);
             }
         }
         return all;
     }
 
-    List<Tenure> tenures(Volume volume) {
-        List<Tenure> all = tenures();
-        all.removeIf(tenure -> !tenure.volume().equals(volume));
+    List<CoordinatorEpoch> coordinatorEpochs(Volume volume) {
+        List<CoordinatorEpoch> all = coordinatorEpochs();
+        all.removeIf(coordinatorEpoch -> !coordinatorEpoch.volume().equals(volume));
         return all;
     }
 
     /** How long a message between a client and a server takes. */
     long clientDelay() {
-        return chance.skewed(Nanos.micros(30), Nanos.millis(2));
+        return rng.skewed(Nanos.micros(30), Nanos.millis(2));
     }
 
     /** Whether faults are over and their consequences too. */

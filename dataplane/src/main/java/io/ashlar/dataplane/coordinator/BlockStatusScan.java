@@ -1,0 +1,115 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.volume.Allocation;
+import io.ashlar.dataplane.volume.Reply;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Finds out which runs of a range hold data. Asks the mirrors for a little first, and for more and
+ * more as long as they answer with few runs, so that a large volume that is mostly empty takes few
+ * requests and a full one no long ones. The answer begins at the start of the range, and may end
+ * before its end. Confined to the volume's loop.
+ */
+final class BlockStatusScan implements Reply<byte[]> {
+
+    /** Answers with one kind a block. */
+    interface Source {
+        void survey(long first, int count, Reply<byte[]> reply);
+    }
+
+    private static final int FIRST_BLOCKS = 64 * Blocks.PER_PAGE;
+    private static final int GROWTH = 4;
+
+    /** 1 GiB: a quarter of a mebibyte in memory, less on the wire. */
+    static final int MAX_BLOCKS = 1024 * Blocks.PER_PAGE;
+
+    /** Of the mirrors; 62 GiB and more together. */
+    static final int MAX_QUERIES = 64;
+
+    /** With this many the client has enough to do. */
+    static final int ENOUGH_RUNS = 256;
+
+    private final Source source;
+    private final Reply<List<Allocation>> reply;
+    private final List<Allocation> runs = new ArrayList<>();
+    private final long end;
+    private long next;
+    private int most;
+    private int queries;
+
+    private BlockStatusScan(
+            Source source, int most, long offset, long length, Reply<List<Allocation>> reply) {
+        this.source = source;
+        this.most = most;
+        this.reply = reply;
+        this.next = offset;
+        this.end = offset + length;
+    }
+
+    /** Begins; {@code length} is at least 1, both in bytes. */
+    static void begin(Source source, long offset, long length, Reply<List<Allocation>> reply) {
+        new BlockStatusScan(source, FIRST_BLOCKS, offset, length, reply).ask();
+    }
+
+    /** Begins with long questions, where few of the blocks are expected to matter. */
+    static void beginWide(Source source, long offset, long length, Reply<List<Allocation>> reply) {
+        new BlockStatusScan(source, MAX_BLOCKS, offset, length, reply).ask();
+    }
+
+    private void ask() {
+        queries++;
+        long first = next >>> Blocks.SHIFT;
+        source.survey(first, (int) Math.min(most, Blocks.covering(end) - first), this);
+    }
+
+    @Override
+    public void done(byte[] kinds) {
+        for (int from = 0; from < kinds.length; ) {
+            // Each block against the next one, many at a time.
+            int same =
+                    Arrays.mismatch(kinds, from, kinds.length - 1, kinds, from + 1, kinds.length);
+            int run = same < 0 ? kinds.length - from : same + 1;
+            add(kind(kinds[from]), run);
+            from += run;
+        }
+        if (next == end || runs.size() >= ENOUGH_RUNS || queries == MAX_QUERIES) {
+            reply.done(runs);
+        } else {
+            most = Math.min(MAX_BLOCKS, most * GROWTH);
+            ask();
+        }
+    }
+
+    private void add(Allocation.Kind kind, int blocks) {
+        long to = Math.min(end, ((next >>> Blocks.SHIFT) + blocks) << Blocks.SHIFT);
+        long bytes = to - next;
+        next = to;
+        if (!runs.isEmpty() && runs.getLast().kind() == kind) {
+            bytes += runs.removeLast().length();
+        }
+        runs.add(new Allocation(bytes, kind));
+    }
+
+    private static Allocation.Kind kind(byte kind) {
+        return switch (kind) {
+            case PageImage.DATA -> Allocation.Kind.DATA;
+            case PageImage.ZERO -> Allocation.Kind.ZERO;
+            default -> Allocation.Kind.HOLE;
+        };
+    }
+
+    /** What is known already is a good answer. */
+    @Override
+    public void failed(ErrorCode code, String message) {
+        if (runs.isEmpty()) {
+            reply.failed(code, message);
+        } else {
+            reply.done(runs);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps the lineage in the labels of a volume's mirrors up to date. Mirrors get their label with
+ * each fence. When the lineage changes during an epoch, the fence of the open session is repeated
+ * with the new label, because there may be no further epoch.
+ */
+final class MirrorLabels {
+
+    private final List<ExtentState> extents = new ArrayList<>();
+    private VolumeView view;
+    private boolean originCopied;
+    private boolean due;
+
+    MirrorLabels(VolumeView view) {
+        this.view = view;
+    }
+
+    /** Empty for a deleted volume: its row has lost the origin although nothing was copied. */
+    Optional<Lineage> lineage(int extentIndex) {
+        return view.volume().deleted()
+                ? Optional.empty()
+                : Optional.of(
+                        Lineage.of(
+                                        view.volume().origin().filter(_ -> !originCopied),
+                                        view.snapshots())
+                                .inExtent(extentIndex, view.originCuts()));
+    }
+
+    void add(ExtentState extent) {
+        extents.add(extent);
+    }
+
+    void replanned(VolumeView now) {
+        view = now;
+        due = true;
+    }
+
+    void originCopied() {
+        originCopied = true;
+        due = true;
+    }
+
+    void tick() {
+        if (due) {
+            due = false;
+            for (ExtentState extent : extents) {
+                Optional<Lineage> lineage = lineage(extent.label.extentIndex());
+                if (lineage.isPresent() && !lineage.equals(extent.label.lineage())) {
+                    relabel(extent, lineage);
+                }
+            }
+        }
+    }
+
+    private static void relabel(ExtentState extent, Optional<Lineage> lineage) {
+        extent.label = extent.label.withLineage(lineage);
+        for (MirrorSession session : extent.sessions()) {
+            if (session.ready()) {
+                // By this flag a mirror outside the in-sync set knows to keep its lineage.
+                boolean mayCreate = !extent.member(session);
+                extent.send(session, new MirrorRequest.Fence(session.device(), extent.label, mayCreate));
+            }
+        }
+    }
+}

@@ -1,0 +1,610 @@
+package io.ashlar.dataplane.coordinator;
+
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.crypt.BlockCipher;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.message.Timing;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.EpochStart;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.FlushedPosition;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * A coordinator of one extent, and mirrors on it whose every answer the test gives, but for what
+ * brings the coordinator into service.
+ */
+final class CoordinatorFixture implements CoordinatorPort {
+
+    static final MirrorId A = new MirrorId(1);
+    static final MirrorId B = new MirrorId(2);
+
+    private static final long EPOCH = 5;
+    private static final long PAGES = 8;
+
+    private final Map<MirrorId, Long> rooms = new HashMap<>();
+    private final Map<MirrorId, Long> lasts = new HashMap<>();
+    private final List<Command.MemberChange> proposals = new ArrayList<>();
+    private final List<Command> told = new ArrayList<>();
+
+    /** Who does not answer, and what it would have said. */
+    private final Map<MirrorId, ArrayDeque<Runnable>> gone = new HashMap<>();
+
+    private final Set<MirrorId> writing = new HashSet<>();
+    private final List<Note> notes = new ArrayList<>();
+    private final List<FlushedPosition> flushes = new ArrayList<>();
+    private final Map<MirrorId, ToMirror> newest = new HashMap<>();
+    private final Map<MirrorId, ArrayDeque<MirrorRequest>> sent = new HashMap<>();
+    private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
+    private final Liveness liveness = new Liveness();
+
+    /** Whose servers send signs of life. */
+    private final Set<MirrorId> audible = new HashSet<>();
+
+    private final VolumeCoordinator coordinator;
+    private final VolumeRow volume;
+    private ExtentRow row;
+    private int asks;
+    private Optional<String> resigned = Optional.empty();
+    private long now;
+
+    /** What became of a request. */
+    static final class Outcome implements Reply<Done> {
+
+        private String text = "open";
+
+        @Override
+        public void done(Done done) {
+            text = "done";
+        }
+
+        @Override
+        public void failed(ErrorCode code, String message) {
+            text = code.name();
+        }
+
+        /** {@code open}, {@code done}, or the code of the failure. */
+        @Override
+        public String toString() {
+            return text;
+        }
+    }
+
+    /**
+     * Both mirrors exist, those of {@code inSync} are members; rooms are those of their devices.
+     */
+    CoordinatorFixture(List<MirrorId> inSync, long roomOfA, long roomOfB) {
+        this(inSync, roomOfA, roomOfB, inSync.contains(B) ? 9 : 8);
+    }
+
+    /** The last change of A has seq 9, that of B {@code lastOfB}. */
+    CoordinatorFixture(List<MirrorId> inSync, long roomOfA, long roomOfB, long lastOfB) {
+        this(inSync, roomOfA, roomOfB, 9, lastOfB, List.of(A, B), Optional.empty(), 2);
+    }
+
+    /** Nothing was ever written. */
+    static CoordinatorFixture blank(Optional<BlockSource> origin) {
+        return new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 0, 0, List.of(A, B), origin, 2);
+    }
+
+    /** The volume is a clone, and both mirrors are in sync. */
+    static CoordinatorFixture cloneOf(BlockSource origin) {
+        return new CoordinatorFixture(
+                List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(A, B), Optional.of(origin), 2);
+    }
+
+    /** The same after a lossy activation that no client has been told of. */
+    static CoordinatorFixture cloneAfterLoss(BlockSource origin) {
+        CoordinatorFixture stage =
+                new CoordinatorFixture(
+                        List.of(A, B), 1L << 40, 1L << 40, 9, 9, List.of(), Optional.of(origin), 2);
+        stage.row = stage.row.withHistory(stage.row.history(), 1);
+        List.of(A, B).forEach(stage::linkReturns);
+        stage.pass(25);
+        return stage;
+    }
+
+    /** Both mirrors are in sync, and only the servers of some can be reached. */
+    static CoordinatorFixture reaching(List<MirrorId> reached) {
+        return new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
+    }
+
+    /** Both mirrors are in sync and end at these seqs, the tables record a flush, no link is up. */
+    static CoordinatorFixture flushedThrough(long seq, long lastOfA, long lastOfB) {
+        return new CoordinatorFixture(
+                List.of(A, B),
+                1L << 40,
+                1L << 40,
+                lastOfA,
+                lastOfB,
+                List.of(),
+                Optional.empty(),
+                2,
+                new FlushedPosition(1, seq));
+    }
+
+    /** Both mirrors are in sync, one is enough, and B is to go. */
+    static CoordinatorFixture retiringB() {
+        CoordinatorFixture stage =
+                new CoordinatorFixture(
+                        List.of(A, B),
+                        1L << 40,
+                        1L << 40,
+                        9,
+                        9,
+                        List.of(A, B),
+                        Optional.empty(),
+                        1);
+        stage.write(0, 1); // under way when the plan comes
+        stage.row = stage.row.withPlan(List.of(A, B), List.of(B), stage.row.planVersion() + 1);
+        stage.replan(List.of());
+        return stage;
+    }
+
+    private CoordinatorFixture(
+            List<MirrorId> inSync,
+            long roomOfA,
+            long roomOfB,
+            long lastOfA,
+            long lastOfB,
+            List<MirrorId> reached,
+            Optional<BlockSource> origin,
+            int wanted) {
+        this(
+                inSync,
+                roomOfA,
+                roomOfB,
+                lastOfA,
+                lastOfB,
+                reached,
+                origin,
+                wanted,
+                FlushedPosition.NONE);
+    }
+
+    private CoordinatorFixture(
+            List<MirrorId> inSync,
+            long roomOfA,
+            long roomOfB,
+            long lastOfA,
+            long lastOfB,
+            List<MirrorId> reached,
+            Optional<BlockSource> origin,
+            int wanted,
+            FlushedPosition flushed) {
+        rooms.put(A, roomOfA);
+        rooms.put(B, roomOfB);
+        lasts.put(A, lastOfA);
+        lasts.put(B, lastOfB);
+        row =
+                ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(A, B))
+                        .withInSync(inSync)
+                        .withHistory(List.of(new EpochStart(1, 1)), 0)
+                        .withFlushed(flushed);
+        volume =
+                new VolumeRow(
+                        row.volume(),
+                        "v",
+                        PAGES << 20,
+                        PAGES << 20,
+                        List.of(row.id()),
+                        new VolumePolicy(wanted, 1),
+                        Lease.NEVER);
+        VolumeView view =
+                new VolumeView(
+                        volume, List.of(row), Map.of(A, location(A), B, location(B)), Map.of());
+        coordinator =
+                new VolumeCoordinator(
+                        new ClusterId(new UUID(1, 2)),
+                        EPOCH,
+                        view,
+                        serverOf(A),
+                        Timing.DEFAULT,
+                        new CopyBudget(1 << 30, now),
+                        this,
+                        origin);
+        List.of(A, B).forEach(mirror -> liveness.connectFailed(serverOf(mirror), now));
+        reached.forEach(this::linkReturns);
+        coordinator.tick();
+        coordinator.confirm(() -> {}); // as a client does that attaches
+        pass(0);
+    }
+
+    private LocationRow location(MirrorId mirror) {
+        return new LocationRow(
+                mirror, row.id(), serverOf(mirror), new DeviceId(new UUID(9, mirror.value())));
+    }
+
+    private static ServerId serverOf(MirrorId mirror) {
+        return new ServerId("s" + mirror.value());
+    }
+
+    /** Time passes, and what is to be answered of itself is. */
+    void pass(long millis) {
+        for (long i = 0; i <= millis; i += 25) {
+            now += Math.min(25, millis - i) * 1_000_000;
+            coordinator.tick();
+            liveness.running(now, now + 25_000_000);
+            audible.forEach(mirror -> liveness.heard(serverOf(mirror), now));
+            while (!answers.isEmpty()) {
+                answers.remove().run();
+            }
+        }
+    }
+
+    /** The tables plan a snapshot. */
+    void plan(SnapshotId snapshot) {
+        plan(new SnapshotRow(snapshot, row.volume(), "s", 1, 0, List.of()));
+    }
+
+    /** The tables have one that is to be taken with that of another volume, and is so far. */
+    void plan(SnapshotId snapshot, SnapshotGroup.Stage stage) {
+        plan(
+                new SnapshotRow(snapshot, row.volume(), "s", 1, 0, List.of())
+                        .inGroup(new SnapshotGroup(snapshot, 2, stage, EPOCH - 1)));
+    }
+
+    private void plan(SnapshotRow snapshot) {
+        replan(List.of(snapshot));
+    }
+
+    /** The tables record a flush; the coordinator sees it with the next row that it gets. */
+    void recordFlush(long seq) {
+        row = row.withFlushed(new FlushedPosition(EPOCH, seq));
+    }
+
+    /** The coordinator's server reads the rows. */
+    void readRows() {
+        replan(List.of());
+    }
+
+    /** Where flushes were reported to have reached, in order. */
+    List<FlushedPosition> flushes() {
+        return flushes;
+    }
+
+    @Override
+    public void flushed(ExtentFlush flush) {
+        flushes.add(flush.position());
+    }
+
+    private void replan(List<SnapshotRow> snapshots) {
+        coordinator.replanned(
+                new VolumeView(
+                        volume.withLease(new Lease(EPOCH, Optional.empty())),
+                        List.of(row),
+                        Map.of(A, location(A), B, location(B)),
+                        Map.of(),
+                        snapshots));
+    }
+
+    /** What the metadata group was told of snapshots since the last call. */
+    List<Command> told() {
+        List<Command> all = List.copyOf(told);
+        told.clear();
+        return all;
+    }
+
+    /** All coordinators of a group are as far as this one said. */
+    void advanced(Command step) {
+        coordinator.advanced((Command.AdvanceSnapshot) step);
+    }
+
+    /** Somebody has given the group up. */
+    void givenUp(Command step) {
+        coordinator.givenUp((Command.AdvanceSnapshot) step);
+    }
+
+    /** Time passes, and the coordinator does not run. */
+    void freeze(long millis) {
+        now += millis * 1_000_000;
+    }
+
+    /** A mirror's server dies, and nobody knows yet. */
+    void dies(MirrorId mirror) {
+        lags(mirror);
+        audible.remove(mirror);
+    }
+
+    /** A mirror answers no {@code Ask} and no {@code Fence}, while its server is heard. */
+    void lags(MirrorId mirror) {
+        gone.put(mirror, new ArrayDeque<>());
+    }
+
+    /** It was only slow. */
+    void lives(MirrorId mirror) {
+        answers.addAll(gone.remove(mirror));
+        audible.add(mirror);
+    }
+
+    /** A mirror writes what it is sent from now on, and says so. */
+    void writes(MirrorId mirror) {
+        writing.add(mirror);
+    }
+
+    /** A mirror's process has ended: its machine refuses connections. */
+    void linkBreaks(MirrorId mirror) {
+        linkIsRedialled(mirror);
+        liveness.connectFailed(serverOf(mirror), now);
+    }
+
+    /** The link is down, and the greeting of the next is not answered yet. */
+    void linkIsRedialled(MirrorId mirror) {
+        audible.remove(mirror);
+        liveness.connecting(serverOf(mirror), now);
+        coordinator.link(serverOf(mirror), false);
+    }
+
+    void linkReturns(MirrorId mirror) {
+        audible.add(mirror);
+        liveness.heard(serverOf(mirror), now);
+        coordinator.link(serverOf(mirror), true);
+    }
+
+    /** A device's room as its mirrors tell it from now on. */
+    void room(MirrorId mirror, long bytes) {
+        rooms.put(mirror, bytes);
+    }
+
+    Outcome write(long first, int blocks) {
+        Outcome outcome = new Outcome();
+        coordinator.write(first, Payload.of(new byte[blocks << Blocks.SHIFT]), false, outcome);
+        return outcome;
+    }
+
+    Outcome trim(long first, int blocks) {
+        Outcome outcome = new Outcome();
+        coordinator.zero(first, blocks, true, false, outcome);
+        return outcome;
+    }
+
+    /** Writes a block and flushes its extent. */
+    Outcome writeThrough(long block) {
+        Outcome outcome = new Outcome();
+        coordinator.write(block, Payload.zeros(1), true, outcome);
+        return outcome;
+    }
+
+    /** The volume has all of its own. */
+    void standsAlone() {
+        coordinator.standsAlone();
+    }
+
+    /** The volume with byte granularity, as clients have it. */
+    ByteAccess bytes() {
+        return new ByteAccess(coordinator, BlockCipher.NONE);
+    }
+
+    Outcome flush() {
+        Outcome outcome = new Outcome();
+        coordinator.flush(outcome);
+        return outcome;
+    }
+
+    /** Reads a block; only a mirror's answer is of interest, and whom it is asked. */
+    List<Payload> read(long block) {
+        return read(block, 1);
+    }
+
+    /** Reads some blocks. */
+    List<Payload> read(long first, int count) {
+        List<Payload> answer = new ArrayList<>();
+        coordinator.read(
+                first,
+                count,
+                new Reply<>() {
+                    @Override
+                    public void done(Payload payload) {
+                        answer.add(payload);
+                    }
+
+                    @Override
+                    public void failed(ErrorCode code, String message) {
+                        throw new AssertionError(message);
+                    }
+                });
+        return answer;
+    }
+
+    /** Brings the resync of B to where it copies. */
+    void startCopying(BlockSet changed) {
+        for (var mirror : List.of(B, A)) {
+            var list = only(taken(mirror), MirrorRequest.ListChanged.class);
+            reply(mirror, new MirrorReply.Changed(list.id(), changed));
+        }
+        var start = only(taken(B), MirrorRequest.StartResync.class);
+        reply(B, new MirrorReply.Copied(start.id()));
+    }
+
+    /** The one request of a kind. */
+    static <T> T only(List<MirrorRequest> requests, Class<T> type) {
+        return requests.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .reduce((a, b) -> {
+                    throw new AssertionError("more than one: " + requests);
+                })
+                .orElseThrow(() -> new AssertionError("no " + type + " in " + requests));
+    }
+
+    /** A mirror has all that it was sent. */
+    void written(MirrorId mirror) {
+        MirrorRequest last = sentTo(mirror).getLast();
+        if (last instanceof MirrorRequest.Write write) {
+            reply(mirror, new MirrorReply.Written(write.record().position().seq(), room(mirror)));
+        }
+    }
+
+    private ArrayDeque<MirrorRequest> sentTo(MirrorId mirror) {
+        return sent.computeIfAbsent(mirror, m -> new ArrayDeque<>());
+    }
+
+    private long room(MirrorId mirror) {
+        return Optional.ofNullable(rooms.get(mirror)).orElseThrow();
+    }
+
+    void reply(MirrorId mirror, MirrorReply reply) {
+        ToMirror asked = Optional.ofNullable(newest.get(mirror)).orElseThrow();
+        coordinator.received(new FromMirror(mirror, asked.epoch(), asked.conn(), reply));
+    }
+
+    /** What a mirror was sent since the last call, but for what is answered of itself. */
+    List<MirrorRequest> taken(MirrorId mirror) {
+        ArrayDeque<MirrorRequest> all = sentTo(mirror);
+        List<MirrorRequest> taken = new ArrayList<>(all);
+        all.clear();
+        return taken;
+    }
+
+    /** The first block of each change that a mirror was sent since. */
+    List<Long> writesTo(MirrorId mirror) {
+        return taken(mirror).stream()
+                .filter(MirrorRequest.Write.class::isInstance)
+                .map(r -> ((MirrorRequest.Write) r).record().change().range().first())
+                .toList();
+    }
+
+    /** How many promises were asked for since the last call. */
+    int asks() {
+        int count = asks;
+        asks = 0;
+        return count;
+    }
+
+    /** What the metadata group was asked to change, in order. */
+    List<Command.MemberChange> proposals() {
+        return proposals;
+    }
+
+    Optional<String> resigned() {
+        return resigned;
+    }
+
+    /** What the coordinator noted of a kind, in order. */
+    <T extends Note> List<T> notes(Class<T> kind) {
+        return notes.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    // ---- CoordinatorPort ----
+
+    @Override
+    public long now() {
+        return now;
+    }
+
+    @Override
+    public Liveness liveness() {
+        return liveness;
+    }
+
+    @Override
+    public void send(ServerId server, ToMirror message) {
+        MirrorId mirror = message.mirror();
+        newest.put(mirror, message);
+        switch (message.request()) {
+            case MirrorRequest.Fence _ -> {
+                sentTo(mirror).add(message.request());
+                Position last =
+                        new Position(1, Optional.ofNullable(lasts.get(mirror)).orElseThrow());
+                gone.getOrDefault(mirror, answers)
+                        .add(() ->
+                                reply(
+                                        mirror,
+                                        new MirrorReply.Fenced(
+                                                last, false, new BlockSet(), 0, room(mirror))));
+            }
+            case MirrorRequest.Ask ask -> {
+                asks++;
+                Runnable answer =
+                        () -> reply(mirror, new MirrorReply.Promised(ask.id(), room(mirror)));
+                gone.getOrDefault(mirror, answers).add(answer);
+            }
+            default -> {
+                sentTo(mirror).add(message.request());
+                if (writing.contains(mirror)) {
+                    answers.add(() -> written(mirror));
+                }
+            }
+        }
+    }
+
+    @Override
+    public void propose(Command.MemberChange change) {
+        proposals.add(change);
+        row = row.withInSync(membersAfter(change));
+        answers.add(() ->
+                coordinator.changed(change, new Answer.MemberResult(true, EPOCH, List.of(row))));
+    }
+
+    private List<MirrorId> membersAfter(Command.MemberChange change) {
+        List<MirrorId> members = new ArrayList<>(row.inSync());
+        switch (change) {
+            case Command.Activate activate -> members = activate.keep();
+            case Command.AddMember add -> members.add(add.mirror());
+            case Command.RemoveMember remove -> members.remove(remove.mirror());
+            case Command.RecordLossTold _ -> {}
+        }
+        return members;
+    }
+
+    @Override
+    public void taken(Command.SnapshotTaken snapshot) {
+        told.add(snapshot);
+    }
+
+    @Override
+    public void advance(Command.AdvanceSnapshot step) {
+        told.add(step);
+    }
+
+    @Override
+    public void giveUp(Command.GiveUpSnapshot snapshot) {
+        told.add(snapshot);
+    }
+
+    @Override
+    public void serving() {}
+
+    @Override
+    public void resigned(String why) {
+        resigned = Optional.of(why);
+    }
+
+    @Override
+    public void noted(Note note) {
+        notes.add(note);
+    }
+}

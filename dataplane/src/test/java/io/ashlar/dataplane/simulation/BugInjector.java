@@ -1,0 +1,161 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.id.ServerId;
+import io.ashlar.dataplane.forward.FailoverVolume;
+import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.message.FromHolder;
+import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.ToHolder;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.StoredGeneration;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.Reply;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Where a protocol bug can be planted: between the code under test and its world. As it stands it
+ * passes everything on; a planted bug overrides what it spoils.
+ */
+interface BugInjector {
+
+    /** No bug. */
+    BugInjector NONE = new BugInjector() {};
+
+    /** The nonce of a new process. */
+    default long nonce(Server server, long drawn) {
+        return drawn;
+    }
+
+    /** What a starting process stores of its device's generation. */
+    default StoredGeneration stores(StoredGeneration next) {
+        return next;
+    }
+
+    /** A clone, or the process that it replaced, registers. */
+    default Command.RegisterServer registers(Command.RegisterServer command) {
+        return command;
+    }
+
+    /** What recovery says of a mirror. */
+    default StoredMirror recovered(StoredMirror stored) {
+        return stored;
+    }
+
+    /** A coordinator sends. */
+    default void send(CoordinatorEpoch from, Link link, ToMirror message) {
+        link.send(message);
+    }
+
+    /** A coordinator's message has come to a process that holds mirrors. */
+    default void arrive(ServerProcess at, long link, ToMirror message) {
+        at.received(link, message);
+    }
+
+    /** A mirror's answer has come to its coordinator. */
+    default void deliver(CoordinatorEpoch to, FromMirror message) {
+        to.received(message);
+    }
+
+    /** A mirror answers. */
+    default void say(MirrorShell from, Link link, FromMirror reply) {
+        link.reply(reply);
+    }
+
+    /** Who a holder takes the process at the other end of a link for. */
+    default Identity identity(ForwardLink link, Identity said) {
+        return said;
+    }
+
+    /** A process forwards a request. */
+    default void forward(FrontEnd from, ForwardLink link, ToHolder message) {
+        link.ask(message);
+    }
+
+    /** A forwarded request has come to the process that holds the lease. */
+    default void forwarded(FrontEnd at, ForwardLink link, ToHolder message) {
+        at.hostedSessions().received(link, message);
+    }
+
+    /** The answer to a forwarded request has come back. */
+    default void returned(FrontEnd at, ServerId holder, FromHolder message) {
+        at.forwarder().received(holder, message);
+    }
+
+    /** A client has opened a volume, and may have had it open at another process until now. */
+    default void arrive(FailoverVolume at, Reply<Done> reply) {
+        at.arrive(reply);
+    }
+
+    /** A client's connection goes over another way from now on. */
+    default Route route(ClientConnection to, Route found) {
+        return found;
+    }
+
+    /** A mirror asks its device. */
+    default void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
+        from.process().server().device().submit(from.id(), request, answer);
+    }
+
+    /** Whether a coordinator copies what its volume inherits, now that the origin is to go. */
+    default boolean copiesOrigin(CoordinatorEpoch by) {
+        return true;
+    }
+
+    /** A process gives a lease back. */
+    default void release(RetriedCommand retriedCommand, Consumer<Answer> answer) {
+        retriedCommand.begin();
+    }
+
+    /** A client learns that its attachment is over. */
+    default void lost(CoordinatorEpoch at, Runnable tell) {
+        tell.run();
+    }
+
+    /** The link to a server came up or went down. */
+    default void linked(FrontEnd at, ServerId server, boolean up) {
+        at.leases().linked(server, up);
+    }
+
+    /** A coordinator proposes. */
+    default void propose(CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
+        retriedCommand.begin();
+    }
+
+    /** Proposals reach the metadata group. */
+    default Command.ChangeMembers arrived(MetadataGroup at, Command.ChangeMembers members) {
+        return members;
+    }
+
+    /** Whether all coordinators of several volumes are as far with a snapshot as one of them. */
+    default boolean reached(List<SnapshotRow> group, SnapshotGroup.Stage stage) {
+        return SnapshotGroup.reached(group, stage);
+    }
+
+    /** A coordinator is about to hear that they are. */
+    default void advanced(CoordinatorEpoch to, Command.AdvanceSnapshot step) {}
+
+    /** A coordinator gives a snapshot of several volumes up. */
+    default void giveUp(Command.GiveUpSnapshot snapshot, RetriedCommand retriedCommand) {
+        retriedCommand.begin();
+    }
+
+    /** The metadata group answers a query. */
+    default Answer told(Query query, Answer answer) {
+        return answer;
+    }
+
+    /** The metadata group answers. */
+    default Answer answer(Command command, Answer answer) {
+        return answer;
+    }
+}

@@ -1,0 +1,152 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.dataplane.forward.FailoverVolume;
+import io.ashlar.dataplane.forward.Route;
+import io.ashlar.dataplane.lease.VolumeHost;
+import io.ashlar.dataplane.volume.Done;
+import io.ashlar.dataplane.volume.Reply;
+import java.util.Optional;
+
+/**
+ * A client's connection to one process, over which it has a volume open, wherever that is
+ * coordinated. When the client closes it, what it had sent may still be read and executed, until
+ * the process comes to the close or looks for it.
+ */
+final class ClientConnection {
+
+    /** For a busy process to come to a closed connection, and to what lies there unread. */
+    private static final long UNNOTICED = Nanos.millis(400);
+
+    private final Client client;
+    private final long number;
+    private final FrontEnd at;
+    private final Volume volume;
+    private final VolumeHost host;
+    private final FailoverVolume.Guide guide;
+    private Optional<FailoverVolume> opened = Optional.empty();
+    private Optional<FailoverVolume> open = Optional.empty();
+    private long epoch;
+    private boolean closed;
+    private boolean left;
+
+    /**
+     * A connection that has just been made.
+     *
+     * @param number which of the client's
+     */
+    ClientConnection(Client client, long number, FrontEnd at, Volume volume) {
+        this.client = client;
+        this.number = number;
+        this.at = at;
+        this.volume = volume;
+        this.host = at.leases().host(volume.id());
+        this.guide = at.leases().guide(host, 0);
+    }
+
+    long number() {
+        return number;
+    }
+
+    ServerProcess process() {
+        return at.process();
+    }
+
+    FrontEnd frontEnd() {
+        return at;
+    }
+
+    Volume volume() {
+        return volume;
+    }
+
+    /** Open at the process, which may not have noticed yet that the client has closed it. */
+    Optional<FailoverVolume> open() {
+        return left ? Optional.empty() : open;
+    }
+
+    /** The epoch under which what is answered now was executed. */
+    long epoch() {
+        return epoch;
+    }
+
+    /** Opens the volume; {@code then} hears whether that was possible. */
+    void begin(Runnable then) {
+        guide.find(Optional.empty(), Reply.of(route -> opened(route, then), (_, _) -> then.run()));
+    }
+
+    private void opened(Route first, Runnable then) {
+        if (closed) {
+            first.volume().detach();
+            then.run();
+            return;
+        }
+        FailoverVolume made =
+                new FailoverVolume(
+                        at.loop(),
+                        (lost, next) -> guide.find(lost, noting(next)),
+                        host.unflushedWrites(),
+                        note(first));
+        made.onLost(() -> client.lost(this));
+        made.onRollCall(this::leaveIfClosed);
+        opened = Optional.of(made);
+        at.world()
+                .injector()
+                .arrive(
+                        made,
+                        new Reply<>() {
+                            @Override
+                            public void done(Done done) {
+                                open = Optional.of(made);
+                                then.run();
+                            }
+
+                            @Override
+                            public void failed(ErrorCode code, String message) {
+                                then.run();
+                            }
+                        });
+    }
+
+    private Reply<Route> noting(Reply<Route> next) {
+        return Reply.then(route -> next.done(note(route)), next);
+    }
+
+    private Route note(Route found) {
+        Route route = at.world().injector().route(this, found);
+        epoch = route.epoch();
+        return route;
+    }
+
+    /**
+     * The client is gone. The process can see that from now on, and notices it by itself when it
+     * has read what the client had sent before.
+     */
+    void close() {
+        if (!closed) {
+            closed = true;
+            at.process().after(aWhile(), this::leaveIfClosed);
+        }
+    }
+
+    /** A request has come to the process's machine. */
+    void arrived(Runnable read) {
+        at.process().after(closed ? aWhile() : 0, read);
+    }
+
+    private long aWhile() {
+        return at.world().rng().between(0, UNNOTICED);
+    }
+
+    private void leaveIfClosed() {
+        if (closed && !left) {
+            left = true;
+            opened.ifPresent(FailoverVolume::detach);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return client + "#" + number + " at " + at.process().server();
+    }
+}

@@ -1,0 +1,89 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.dataplane.coordinator.VolumeCoordinator;
+import io.ashlar.dataplane.lease.ServedEpoch;
+import io.ashlar.dataplane.lease.VolumeHost;
+import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.volume.AttachedVolume;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import java.util.HashSet;
+import java.util.Set;
+
+/** An epoch at a process, as checkers, faults and planted bugs see it. */
+final class CoordinatorEpoch {
+
+    private final ServerProcess process;
+    private final Volume volume;
+    private final ServedEpoch served;
+    private final Set<AttachedVolume> attachments = new HashSet<>();
+    private boolean over;
+
+    CoordinatorEpoch(ServerProcess process, Volume volume, ServedEpoch served) {
+        this.process = process;
+        this.volume = volume;
+        this.served = served;
+    }
+
+    ServerProcess process() {
+        return process;
+    }
+
+    Server server() {
+        return process.server();
+    }
+
+    World world() {
+        return server().world();
+    }
+
+    Volume volume() {
+        return volume;
+    }
+
+    long epoch() {
+        return served.number();
+    }
+
+    VolumeCoordinator coordinator() {
+        return served.coordinator();
+    }
+
+    VolumeHost host() {
+        return process.frontEnd().leases().host(volume.id());
+    }
+
+    boolean serves() {
+        return served.serving();
+    }
+
+    boolean over() {
+        return over;
+    }
+
+    /** Those whose clients have neither left nor been told of the end. */
+    Set<AttachedVolume> attachments() {
+        return attachments;
+    }
+
+    void ended() {
+        over = true;
+    }
+
+    /** Its process gets the answer of a mirror. */
+    void received(FromMirror message) {
+        process.frontEnd().leases().received(message);
+    }
+
+    /** Its coordinator gets an answer that the metadata group has not given. */
+    void changed(Command.MemberChange change, Answer.MemberResult result) {
+        if (!over) {
+            coordinator().changed(change, result);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return server().id() + "/" + epoch();
+    }
+}

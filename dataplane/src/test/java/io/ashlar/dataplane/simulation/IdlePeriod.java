@@ -1,0 +1,45 @@
+package io.ashlar.dataplane.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A time in which clients stay attached and ask for nothing, so that faults meet idle extents. */
+final class IdlePeriod {
+    private final EventQueue eventQueue;
+    private final List<Runnable> waiting = new ArrayList<>();
+    private boolean lasts;
+
+    IdlePeriod(EventQueue eventQueue) {
+        this.eventQueue = eventQueue;
+    }
+
+    /** Every third run has one. Some last until {@link #end}: the cluster recovers unasked. */
+    void plan(SeededRandom rng, long faultsFor) {
+        if (rng.oneIn(3)) {
+            long from = rng.between(Nanos.seconds(1), faultsFor);
+            eventQueue.after(from, () -> lasts = true);
+            if (!rng.oneIn(3)) {
+                eventQueue.after(from + rng.between(Nanos.seconds(1), Nanos.seconds(5)), this::end);
+            }
+        }
+    }
+
+    /** Runs a client's next step now, or when the lull is over. */
+    void outside(Runnable step) {
+        if (lasts) {
+            waiting.add(step);
+        } else {
+            step.run();
+        }
+    }
+
+    boolean lasts() {
+        return lasts;
+    }
+
+    void end() {
+        lasts = false;
+        waiting.forEach(Runnable::run);
+        waiting.clear();
+    }
+}

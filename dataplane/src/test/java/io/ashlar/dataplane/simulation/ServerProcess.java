@@ -1,0 +1,301 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.dataplane.lease.ControlPlane;
+import io.ashlar.dataplane.lease.VolumeHost;
+import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.mirror.Mirror;
+import io.ashlar.dataplane.net.wire.Identity;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.ServerReport;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** One process of a server, from its start to its end: its mirrors and its coordinators. */
+final class ServerProcess {
+
+    /** What a server says that runs this version and has nothing to complain of. */
+    private static final ServerReport ABLE =
+            ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
+
+    private final Server server;
+    private final World world;
+    private final long nonce;
+    private final Map<MirrorId, Mirror> mirrors = new HashMap<>();
+    private final EpochTracker coordinatorEpochs;
+    private final ControlPlane control;
+    private final ArrayDeque<Runnable> backlog = new ArrayDeque<>();
+    private final FrontEnd frontEnd;
+    private final RollbackWatch rollbacks;
+    private boolean frozen;
+    private boolean over;
+    private boolean registered;
+
+    /** Whether its device was rolled back and is not in use yet. */
+    private boolean quarantined;
+
+    ServerProcess(Server server, long nonce) {
+        this.server = server;
+        this.world = server.world();
+        this.nonce = nonce;
+        this.coordinatorEpochs = new EpochTracker(this);
+        this.control = new SimulatedControl(this);
+        this.frontEnd = new FrontEnd(this, control);
+        this.rollbacks = new RollbackWatch(this);
+    }
+
+    Server server() {
+        return server;
+    }
+
+    Holder holder() {
+        return new Holder(server.id(), nonce);
+    }
+
+    /** As it says hello to others. */
+    Identity identity() {
+        return new Identity(World.CLUSTER, server.id(), nonce);
+    }
+
+    FrontEnd frontEnd() {
+        return frontEnd;
+    }
+
+    RollbackWatch rollbacks() {
+        return rollbacks;
+    }
+
+    long now() {
+        return server.clock().now();
+    }
+
+    boolean registered() {
+        return registered;
+    }
+
+    boolean over() {
+        return over;
+    }
+
+    boolean frozen() {
+        return frozen;
+    }
+
+    /** Runs an input of this process: now, after it thaws, or never if it has ended. */
+    void run(Runnable input) {
+        if (over) {
+            return;
+        }
+        if (frozen) {
+            backlog.add(input);
+        } else {
+            input.run();
+        }
+    }
+
+    void after(long delay, Runnable input) {
+        world.eventQueue().after(delay, () -> run(input));
+    }
+
+    private void openDevice() {
+        quarantined = false;
+        List<StoredMirror> found = server.device().open(this::run);
+        for (StoredMirror stored : found) {
+            MirrorShell port = new MirrorShell(this, stored.id());
+            port.serve(
+                    Mirror.recovered(
+                            world.injector().recovered(stored), world.setup().timing(), port));
+            mirrors.put(stored.id(), port.mirror());
+        }
+        rollbacks.check(member ->
+                Optional.ofNullable(mirrors.get(member.mirror()))
+                        .map(mirror -> mirror.lacks(member.flushed()))
+                        .orElse(true));
+    }
+
+    void begin() {
+        quarantined = rollbacks.advance();
+        if (!quarantined) {
+            openDevice();
+        }
+        frontEnd.begin();
+        register();
+        after(world.rng().between(0, Nanos.seconds(1)), this::lookAfterVolumes);
+        after(world.rng().between(0, Nanos.millis(400)), this::heartbeat);
+        after(world.rng().between(0, Nanos.seconds(2)), this::dropUnplaced);
+    }
+
+    private void register() {
+        new RetriedCommand(
+                        this,
+                        server.registration(
+                                nonce, server.address(), server.device().generation().own()),
+                        this::registered)
+                .begin();
+    }
+
+    /** After a refusal the next heartbeat registers again. */
+    private void registered(Answer answer) {
+        if (answer instanceof Answer.Registered && !registered) {
+            registered = true;
+            if (quarantined) {
+                rollbacks.quarantine(this::openDevice);
+            }
+        }
+    }
+
+    private void heartbeat() {
+        world.metadata()
+                .ask(
+                        this,
+                        new Query.Heartbeat(server.id(), nonce, ABLE),
+                        answer -> {
+                            if (answer instanceof Answer.Heard heard) {
+                                heard(heard);
+                            }
+                        });
+        after(world.rng().between(Nanos.millis(400), Nanos.millis(600)), this::heartbeat);
+    }
+
+    private void heard(Answer.Heard heard) {
+        if (!heard.registered()) {
+            register();
+        }
+        heard.snapshots().forEach(this::followPlan);
+    }
+
+    /** The rounds of a server: rows are read only of volumes for which there is a reason. */
+    private void lookAfterVolumes() {
+        frontEnd.leases().unsettled().forEach(this::followPlan);
+        eachListed(new Query.ListReplanned(server.id()), this::followPlan);
+        eachListed(new Query.ListNeglected(server.id()), id -> frontEnd.leases().host(id).care());
+        after(
+                world.rng().between(Nanos.millis(700), Nanos.millis(1300)),
+                this::lookAfterVolumes);
+    }
+
+    private void eachListed(Query query, Consumer<VolumeId> action) {
+        world.metadata()
+                .ask(
+                        this,
+                        query,
+                        answer -> {
+                            if (answer instanceof Answer.Volumes found) {
+                                found.volumes().forEach(row -> action.accept(row.id()));
+                            }
+                        });
+    }
+
+    private void followPlan(VolumeId volume) {
+        VolumeHost host = frontEnd.leases().host(volume);
+        control.read(volume, answer -> answer.flatMap(view -> view).ifPresent(host::replanned));
+    }
+
+    /** What the tables have placed here before and place no longer goes. */
+    private void dropUnplaced() {
+        world.metadata()
+                .ask(
+                        this,
+                        new Query.ListMirrors(server.id()),
+                        answer -> {
+                            if (answer instanceof Answer.MirrorsOn placed) {
+                                dropUnplaced(placed);
+                            }
+                        });
+        after(world.rng().between(Nanos.millis(700), Nanos.seconds(2)), this::dropUnplaced);
+    }
+
+    private void dropUnplaced(Answer.MirrorsOn placed) {
+        for (Mirror mirror : List.copyOf(mirrors.values())) {
+            if (mirror.exists()
+                    && !placed.mirrors().contains(mirror.id())
+                    && placed.knownMirrors().has(mirror.id().value())) {
+                world.trace().add(server.id().name(), "drops mirror " + mirror.id());
+                mirrors.remove(mirror.id());
+                server.device().submit(mirror.id(), new StoreRequest.Drop(), done -> {});
+            } else if (mirror.exists() && placed.mirrors().contains(mirror.id())) {
+                keepSnapshots(mirror.id(), placed);
+            }
+        }
+    }
+
+    private void keepSnapshots(MirrorId mirror, Answer.MirrorsOn placed) {
+        VolumeId volume = world.volumeOf(mirror);
+        Set<SnapshotId> keep = placed.snapshots().getOrDefault(volume, Set.of());
+        server.device()
+                .submit(
+                        mirror,
+                        new StoreRequest.KeepSnapshots(keep, placed.knownSnapshots()),
+                        done -> {});
+    }
+
+    void received(long link, ToMirror message) {
+        if (message.request() instanceof MirrorRequest.Fence fence
+                && (quarantined || !fence.device().equals(server.device().device()))) {
+            FromMirror notHere =
+                    new FromMirror(
+                            message.mirror(),
+                            message.epoch(),
+                            message.conn(),
+                            new MirrorReply.Failed(
+                                    ErrorCode.NOT_FOUND, "no device " + fence.device()));
+            world.network().link(link).ifPresent(to -> to.reply(notHere));
+            return;
+        }
+        if (quarantined) {
+            return;
+        }
+        Mirror mirror =
+                mirrors.computeIfAbsent(
+                        message.mirror(),
+                        id -> {
+                            MirrorShell port = new MirrorShell(this, id);
+                            port.serve(Mirror.absent(id, world.setup().timing(), port));
+                            return port.mirror();
+                        });
+        mirror.received(link, message);
+    }
+
+    EpochTracker coordinatorEpochs() {
+        return coordinatorEpochs;
+    }
+
+    void freeze() {
+        if (!frozen) {
+            frontEnd.frozen();
+        }
+        frozen = true;
+    }
+
+    void thaw() {
+        frozen = false;
+        while (!backlog.isEmpty() && !frozen && !over) {
+            backlog.remove().run();
+        }
+        if (!frozen) {
+            frontEnd.thawed();
+        }
+    }
+
+    void end() {
+        over = true;
+        coordinatorEpochs.running().forEach(CoordinatorEpoch::ended);
+        frontEnd.ended();
+        world.clients().forEach(client -> client.died(this));
+    }
+}

@@ -1,0 +1,203 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.block.Payload;
+import io.ashlar.common.id.KnownIds;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.message.FromMirror;
+import io.ashlar.dataplane.message.MirrorReply;
+import io.ashlar.dataplane.message.MirrorRequest;
+import io.ashlar.dataplane.message.ToMirror;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Bugs of snapshots. */
+final class SnapshotBugs {
+
+    private SnapshotBugs() {}
+
+    /** A returning mirror gets what blocks hold, and not what snapshots need of them. */
+    static final class NoVersions implements BugInjector {
+        @Override
+        public void deliver(CoordinatorEpoch to, FromMirror message) {
+            to.received(
+                    message.reply() instanceof MirrorReply.Image(long id, PageImage image)
+                            ? with(message, new MirrorReply.Image(id, newest(image)))
+                            : message);
+        }
+
+        private static PageImage newest(PageImage image) {
+            int[] indexes = image.indexes();
+            List<Integer> kept = new ArrayList<>();
+            List<Payload> blocks = new ArrayList<>();
+            int data = 0;
+            for (int i = 0; i < indexes.length; i++) {
+                boolean newest = i + 1 == indexes.length || indexes[i + 1] != indexes[i];
+                boolean bytes = image.kinds()[i] == PageImage.DATA;
+                if (newest) {
+                    kept.add(i);
+                }
+                if (newest && bytes) {
+                    blocks.add(image.data().slice(data, 1));
+                }
+                data += bytes ? 1 : 0;
+            }
+            byte[] kinds = new byte[kept.size()];
+            for (int i = 0; i < kinds.length; i++) {
+                kinds[i] = image.kinds()[kept.get(i)];
+            }
+            return new PageImage(
+                    image.page(),
+                    kept.stream().mapToInt(i -> indexes[i]).toArray(),
+                    kept.stream().mapToLong(i -> image.seqs()[i]).toArray(),
+                    kinds,
+                    joined(blocks));
+        }
+
+        private static Payload joined(List<Payload> blocks) {
+            byte[] bytes = new byte[blocks.stream().mapToInt(b -> b.bytes().length).sum()];
+            int at = 0;
+            for (Payload block : blocks) {
+                System.arraycopy(block.bytes(), 0, bytes, at, block.bytes().length);
+                at += block.bytes().length;
+            }
+            return Payload.of(bytes);
+        }
+    }
+
+    /** A returning mirror does not hear which snapshots there are. */
+    static final class NoCuts implements BugInjector {
+        @Override
+        public void send(CoordinatorEpoch from, Link link, ToMirror message) {
+            link.send(
+                    message.request() instanceof MirrorRequest.StartResync start
+                            ? with(
+                                    message,
+                                    new MirrorRequest.StartResync(
+                                            start.id(),
+                                            start.start(),
+                                            start.stale(),
+                                            start.cuts().map(cuts -> List.of())))
+                            : message);
+        }
+    }
+
+    /** A server gives up what is newer than the list that it was given. */
+    static final class OldList implements BugInjector {
+        @Override
+        public Answer told(Query query, Answer answer) {
+            return answer instanceof Answer.MirrorsOn placed && placed.knownSnapshots().any()
+                    ? new Answer.MirrorsOn(
+                            placed.mirrors(),
+                            placed.knownMirrors(),
+                            Map.of(),
+                            KnownIds.below(Long.MAX_VALUE),
+                            placed.snapshotsEnded(),
+                            placed.mirrorsGone())
+                    : answer;
+        }
+    }
+
+    /** The flush behind a snapshot is answered at once. */
+    static final class NotSynced implements BugInjector {
+        @Override
+        public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
+            if (request instanceof StoreRequest.Sync && endsWithSnapshot(stored(from))) {
+                from.process().after(0, () -> answer.accept(new StoreAnswer.Done()));
+            } else {
+                BugInjector.super.submit(from, request, answer);
+            }
+        }
+
+        private static boolean endsWithSnapshot(ModelMirror mirror) {
+            return mirror.cuts().stream().anyMatch(cut -> cut.at().equals(mirror.last()));
+        }
+    }
+
+    /** A trimmed block has no past. */
+    static final class TrimForgets implements BugInjector {
+        @Override
+        public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
+            BugInjector.super.submit(
+                    from,
+                    request,
+                    got -> {
+                        if (request instanceof StoreRequest.Append(JournalRecord.Write write)
+                                && write.change() instanceof Change.Zero zero) {
+                            stored(from).forgetVersions(zero.range());
+                        }
+                        answer.accept(got);
+                    });
+        }
+    }
+
+    /** The next change after a snapshot does not count as one. */
+    static final class SinceTheNext implements BugInjector {
+        @Override
+        public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
+            BugInjector.super.submit(
+                    from,
+                    request instanceof StoreRequest.ListSince since
+                            ? new StoreRequest.ListSince(
+                                    since.cut(), since.after() + 1, since.range())
+                            : request,
+                    answer);
+        }
+    }
+
+    private static ModelMirror stored(MirrorShell of) {
+        return of.process().server().device().mirror(of.id()).orElseThrow();
+    }
+
+    /** A coordinator cuts while others have not begun to hold changes back. */
+    static final class NotAllHold implements BugInjector {
+        @Override
+        public boolean reached(List<SnapshotRow> group, SnapshotGroup.Stage stage) {
+            return stage == SnapshotGroup.Stage.HOLDING || SnapshotGroup.reached(group, stage);
+        }
+    }
+
+    /** A coordinator that has let its changes go cuts all the same when it hears that all held. */
+    static final class LateCut implements BugInjector {
+        private final Set<SnapshotId> gone = new HashSet<>();
+
+        @Override
+        public void giveUp(Command.GiveUpSnapshot snapshot, RetriedCommand retriedCommand) {
+            gone.add(snapshot.snapshot());
+        }
+
+        @Override
+        public void advanced(CoordinatorEpoch to, Command.AdvanceSnapshot step) {
+            if (step.stage() == SnapshotGroup.Stage.HOLDING && gone.contains(step.snapshot())) {
+                to.coordinator()
+                        .advanced(
+                                new Command.AdvanceSnapshot(
+                                        step.volume(),
+                                        step.snapshot(),
+                                        step.epoch(),
+                                        SnapshotGroup.Stage.READY));
+            }
+        }
+    }
+
+    private static ToMirror with(ToMirror message, MirrorRequest request) {
+        return new ToMirror(message.mirror(), message.epoch(), message.conn(), request);
+    }
+
+    private static FromMirror with(FromMirror message, MirrorReply reply) {
+        return new FromMirror(message.mirror(), message.epoch(), message.conn(), reply);
+    }
+}

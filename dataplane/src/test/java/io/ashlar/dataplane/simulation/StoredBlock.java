@@ -1,0 +1,120 @@
+package io.ashlar.dataplane.simulation;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
+import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.PageImage;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A block as a simulated device holds it.
+ *
+ * @param seq of the change that it holds; 0 before any
+ * @param kind as {@link PageImage} names them
+ * @param payload its bytes are a block of this
+ * @param index which
+ * @param rotten whether its bytes no longer match their checksum
+ * @param older what it held before, as long as there were snapshots; null at the end
+ */
+record StoredBlock(long seq, byte kind, Payload payload, int index, boolean rotten, @Nullable StoredBlock older) {
+
+    private static final Payload EMPTY = Payload.zeros(0);
+
+    static final StoredBlock NEVER = zero(0, true);
+
+    static StoredBlock zero(long seq, boolean hole) {
+        return new StoredBlock(seq, hole ? PageImage.HOLE : PageImage.ZERO, EMPTY, 0, false, null);
+    }
+
+    static StoredBlock data(long seq, Payload payload, int index) {
+        return new StoredBlock(seq, PageImage.DATA, payload, index, false, null);
+    }
+
+    boolean hasData() {
+        return kind == PageImage.DATA;
+    }
+
+    StoredBlock rotted(boolean yes) {
+        return new StoredBlock(seq, kind, payload, index, yes, older);
+    }
+
+    /** The same as the newest version of a block. */
+    StoredBlock over(@Nullable StoredBlock before) {
+        return new StoredBlock(seq, kind, payload, index, rotten, before);
+    }
+
+    /** What the block held when the change {@code at} was made. */
+    StoredBlock asOf(long at) {
+        for (StoredBlock cell = this; cell != null; cell = cell.older) {
+            if (cell.seq <= at) {
+                return cell;
+            }
+        }
+        return NEVER;
+    }
+
+    /** This and what snapshots need of what was before, oldest first. */
+    List<StoredBlock> versions(List<Cut> cuts) {
+        Deque<StoredBlock> needed = new ArrayDeque<>(List.of(this));
+        long until = seq;
+        for (StoredBlock cell = older; cell != null; cell = cell.older) {
+            long from = cell.seq;
+            long next = until;
+            boolean cut = cuts.stream().anyMatch(c -> c.at().seq() >= from && c.at().seq() < next);
+            if (cut && cell.seq > 0) {
+                needed.addFirst(cell);
+            }
+            until = cell.seq;
+        }
+        return List.copyOf(needed);
+    }
+
+    void copyInto(byte[] bytes, int[] checksums, int at) {
+        if (hasData()) {
+            System.arraycopy(
+                    payload.bytes(), index << Blocks.SHIFT, bytes, at << Blocks.SHIFT, Blocks.SIZE);
+            checksums[at] = payload.checksums()[index];
+        } else {
+            checksums[at] = Checksum.ZERO_BLOCK;
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a payload that is shared needs no comparison
+    boolean holdsTheSameAs(StoredBlock other) {
+        if (kind != other.kind) {
+            return false;
+        }
+        if (!hasData() || (payload == other.payload && index == other.index)) {
+            return true;
+        }
+        int from = index << Blocks.SHIFT;
+        int otherFrom = other.index << Blocks.SHIFT;
+        return Arrays.equals(
+                payload.bytes(),
+                from,
+                from + Blocks.SIZE,
+                other.payload.bytes(),
+                otherFrom,
+                otherFrom + Blocks.SIZE);
+    }
+
+    /** The stamp of one of the block's units. */
+    long stamp(int unitOfBlock) {
+        return hasData() ? Content.stamp(payload, index, unitOfBlock) : Content.ZERO;
+    }
+
+    @Override
+    public String toString() {
+        return "seq "
+                + seq
+                + " kind "
+                + kind
+                + (hasData() ? " stamps " + stamp(0) + "," + stamp(1) : "")
+                + (rotten ? " rotten" : "");
+    }
+}
