@@ -319,7 +319,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         if (message.reply() instanceof MirrorReply.Refused refused) {
             long accepted = refused.accepted();
-            stepDown("mirror " + session.mirror() + " is under another lease, epoch " + accepted);
+            stepDown("mirror " + session.mirror() + " was fenced by another coordinator under epoch " + accepted);
         } else if (message.conn() == session.conn()) {
             quiescent = false;
             received(session, message.reply());

@@ -6,9 +6,9 @@ enum LeaveReason {
     ROLLED_BACK("it was rolled back to an older state"),
     UNREACHABLE("its server cannot be reached"),
     SILENT("it does not answer"),
-    REFUSES("it refuses"),
+    REFUSES("it rejects requests"),
     SLOW("it is slow"),
-    RETIRING("its copy is wanted elsewhere");
+    RETIRING("it has been moved to another device");
 
     private final String text;
 

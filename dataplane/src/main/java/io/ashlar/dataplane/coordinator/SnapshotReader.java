@@ -91,7 +91,7 @@ public final class SnapshotReader implements BlockSource {
         private final Set<MirrorId> tried = new HashSet<>();
         private final Set<MirrorId> bad = new HashSet<>();
         private final Set<MirrorId> lacking = new HashSet<>();
-        private String why = "no server that has a mirror is reached";
+        private String why = "no server that has a mirror can be reached";
         private boolean over;
         private long last;
         private long sentAt;
@@ -274,7 +274,7 @@ public final class SnapshotReader implements BlockSource {
         switch (message.reply()) {
             case MirrorReply.Blocks(long id, Payload payload) -> {
                 if (payload.firstCorrupt() >= 0) {
-                    absent(message.mirror(), id, ErrorCode.IO, "what arrived is damaged");
+                    absent(message.mirror(), id, ErrorCode.IO, "the data was corrupted in transit");
                     return;
                 }
                 Query query = answered(id);

@@ -127,7 +127,7 @@ final class SnapshotTaker {
     void takeAgain(SnapshotId id) {
         SnapshotRow row = begun.get(id);
         if (row != null && row.group().isPresent()) {
-            groups.giveUp(id, "the volume's mirrors did not all get it");
+            groups.giveUp(id, "the snapshot could not be stored on all of the volume's mirrors");
         } else {
             begun.remove(id);
         }

@@ -69,7 +69,7 @@ final class AttachBarrier {
         try {
             one.callRoll(once);
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("a roll call failed", e);
+            LOG.error("the check for disconnected clients (roll call) failed", e);
             once.run();
         }
     }

@@ -160,8 +160,7 @@ public final class FailoverVolume implements AttachedVolume {
             mustReportLoss = false;
             reply.failed(
                     ErrorCode.LOST_UNFLUSHED,
-                    "writes were lost, with the power of every mirror or by an"
-                            + " operator's override");
+                    "unflushed writes were lost, because every mirror lost power or by an" + " operator's override");
         } else {
             reply.done(Done.DONE);
         }
@@ -190,7 +189,7 @@ public final class FailoverVolume implements AttachedVolume {
 
     private <T> void ask(PendingRequests.Operation<T> operation, Reply<T> reply, boolean change) {
         if (over) {
-            reply.failed(ErrorCode.UNAVAILABLE, "the attachment is over");
+            reply.failed(ErrorCode.UNAVAILABLE, "the volume is no longer attached");
             return;
         }
         PendingRequests.Request<T> request = pending.add(operation, reply, change);

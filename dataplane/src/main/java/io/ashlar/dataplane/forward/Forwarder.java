@@ -57,7 +57,7 @@ public final class Forwarder {
     public void open(VolumeId volume, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session == null) {
-            reply.failed(ErrorCode.UNAVAILABLE, "volume " + volume + " is not reached from here");
+            reply.failed(ErrorCode.UNAVAILABLE, "volume " + volume + " has no open forwarding session on this server");
         } else {
             session.attach(reply);
         }

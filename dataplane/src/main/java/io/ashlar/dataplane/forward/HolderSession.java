@@ -208,7 +208,7 @@ final class HolderSession {
         if (clients.remove(client) && clients.isEmpty() && state == State.OPEN) {
             send(new ForwardRequest.Leave());
             List<Call> last = List.copyOf(calls.values());
-            end(ErrorCode.UNAVAILABLE, "nobody needs it");
+            end(ErrorCode.UNAVAILABLE, "the last client has detached");
             last.forEach(Call::abandon); // those who asked have gone, and count on an answer
         }
     }

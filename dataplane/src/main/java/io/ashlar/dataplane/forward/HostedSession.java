@@ -132,8 +132,7 @@ final class HostedSession implements AttachBarrier.Participant {
                     0,
                     new ForwardReply.Refused(
                             ErrorCode.WRONG_VERSION,
-                            "the volume is published to nodes, and this server runs a version that"
-                                    + " lets everybody in"));
+                            "the volume is published to nodes, and this server runs a version that" + " does not enforce publications"));
             end(() -> {});
             return;
         }
@@ -156,7 +155,7 @@ final class HostedSession implements AttachBarrier.Participant {
         attached.ifPresent(was -> {
             attached = Optional.empty();
             open = 0;
-            say(was.epoch(), new ForwardReply.Lost("epoch " + was.epoch() + " is over"));
+            say(was.epoch(), new ForwardReply.Lost("epoch " + was.epoch() + " has ended"));
             end(() -> {});
         });
     }
@@ -200,7 +199,7 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     private void rollCallTimedOut() {
-        sendReply(new ForwardReply.Lost("a roll call had no answer in time"));
+        sendReply(new ForwardReply.Lost("the check for disconnected clients (roll call) timed out"));
         end(() -> {});
     }
 
@@ -295,7 +294,7 @@ final class HostedSession implements AttachBarrier.Participant {
      */
     private boolean fits(AttachedVolume to, long id, long offset, long length, int bytes) {
         if (open + arriving >= Limits.REQUESTS || openBytes + bytes > Limits.BYTES) {
-            sendReply(new ForwardReply.Lost("more than the agreed requests or bytes at once"));
+            sendReply(new ForwardReply.Lost("too many forwarded requests or bytes in flight"));
             end(() -> {});
             return false;
         }

@@ -122,7 +122,7 @@ final class PendingRequests {
 
         private void abandon() {
             over = true;
-            client.failed(ErrorCode.UNAVAILABLE, "the attachment is over");
+            client.failed(ErrorCode.UNAVAILABLE, "the volume is no longer attached");
         }
 
         private Request<T> renewed() {

@@ -268,7 +268,7 @@ public final class ServedEpoch {
         }
         if (view.volume().lease().epoch() == number() && view.volume().outgrown()) {
             // An epoch has one size, one list of who may use the volume (H31), and one policy.
-            stepDown("it has changed");
+            stepDown("the volume's size, policy or publications have changed");
         }
         Set<ServerId> known = new HashSet<>(coordinator.servers());
         guarded(() -> coordinator.replanned(view));
@@ -297,7 +297,7 @@ public final class ServedEpoch {
         if (!served || !attachments.isEmpty() || copying() || coordinator.takingSnapshots()) {
             neededAt = context.now();
         } else if (context.now() - neededAt > LINGER_NANOS) {
-            stepDown("nobody needs it");
+            stepDown("no client is attached and no background work is left");
         }
     }
 
@@ -322,7 +322,7 @@ public final class ServedEpoch {
                 answer -> {
                     reportingCopy = false;
                     if (answer instanceof Answer.Done) {
-                        watcher.happened(this, "stands alone, everything inherited is copied");
+                        watcher.happened(this, "stands alone: all data of its origin snapshot has been copied");
                         standAlone();
                     }
                 });
@@ -398,7 +398,7 @@ public final class ServedEpoch {
                         if (answer instanceof Answer.Rejected rejected) {
                             watcher.happened(
                                     ServedEpoch.this,
-                                    "a snapshot is taken again: " + rejected.message());
+                                    "retrying a snapshot that the metadata group rejected: " + rejected.message());
                             coordinator.notTaken(snapshot);
                         }
                     });

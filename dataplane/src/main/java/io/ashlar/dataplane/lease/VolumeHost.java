@@ -139,7 +139,7 @@ public final class VolumeHost {
             return;
         }
         if (yieldUntil - context.now() > 0) {
-            fail(ErrorCode.HELD, "the mirrors of volume '" + name + "' are not reached from here");
+            fail(ErrorCode.HELD, "the mirrors of volume '" + name + "' cannot be reached from this server");
             return;
         }
         acquiring = true;
@@ -206,7 +206,7 @@ public final class VolumeHost {
         if (current.staysIsolated(view)) {
             // This server would hold the lease for as long as it is alive, and serve nobody.
             yieldUntil = context.now() + IsolationTimer.timeout(context.local().timing());
-            current.stepDown("none of its mirrors can be reached from here");
+            current.stepDown("none of its mirrors can be reached from this server");
             return;
         }
         deleted = view.volume().deleted();
@@ -233,7 +233,7 @@ public final class VolumeHost {
         if (here && !context.isSelf(to) && context.port().want(to)) {
             Handover begun = new Handover(context, epoch.orElseThrow(), to, this::handedOver);
             handover = Optional.of(begun);
-            watcher.happened(begun.epoch(), "epoch " + ending + " is to end, for server " + to);
+            watcher.happened(begun.epoch(), "handing epoch " + ending + " over to server " + to);
             begun.begin();
         }
     }

@@ -9,11 +9,11 @@ public record VolumeReading(
         @Meaning("Whether clients are served; not during a takeover.") boolean serving,
         @Meaning("The lease's epoch; each takeover has the next.") long epoch,
         @Meaning("Mirrors that each extent should have.") int mirrorsWanted,
-        @Meaning("Mirrors in sync of the extent that has fewest.") int mirrorsInSync,
+        @Meaning("In-sync mirrors of the extent that has the fewest.") int mirrorsInSync,
         @Meaning("Mirrors that are missing, over all extents.") int mirrorsMissing,
-        @Meaning("Bytes still to copy to mirrors that come back.") long resyncLeftBytes,
+        @Meaning("Bytes that resyncs still have to copy.") long resyncLeftBytes,
         @Meaning("How long the oldest change has waited for a mirror.") double mirrorLagSeconds,
-        @Meaning("For how long clients have had to rest for the volume's limits, in all.")
+        @Meaning("Total time for which the volume's limits have throttled its clients.")
                 double limitedSeconds) {
 
     public static VolumeReading of(boolean serving, long epoch, Redundancy now, long limitedNanos) {

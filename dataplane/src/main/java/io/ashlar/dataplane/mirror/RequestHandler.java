@@ -47,7 +47,7 @@ final class RequestHandler {
             return;
         }
         switch (request) {
-            case MirrorRequest.Fence _ -> throw new IllegalStateException("a fence is no request");
+            case MirrorRequest.Fence _ -> throw new IllegalStateException("a fence must be handled by Mirror");
             case MirrorRequest.Ask ask -> ask(ask);
             case MirrorRequest.Release _ -> mirror.releaseReadLease();
             case MirrorRequest.Write write -> write(write.record());
@@ -60,7 +60,7 @@ final class RequestHandler {
                     query(new StoreRequest.ListChanged(list.after()), list.id());
             case MirrorRequest.ListCuts list -> query(new StoreRequest.ListCuts(), list.id());
             case MirrorRequest.ReadAsOf _, MirrorRequest.SurveyAsOf _, MirrorRequest.ListSince _ ->
-                    throw new IllegalStateException("belongs to no session");
+                    throw new IllegalStateException("a snapshot read must be handled by Mirror");
             case MirrorRequest.ReadTail tail ->
                     query(
                             new StoreRequest.ReadTail(tail.from(), tail.to(), TAIL_BYTES),
@@ -183,7 +183,7 @@ final class RequestHandler {
 
     private void joinReady(MirrorRequest.JoinReady join) {
         if (join.through() >= journal.nextSeq()) {
-            mirror.fail(mirror.session(), ErrorCode.INVALID, "join before its writes");
+            mirror.fail(mirror.session(), ErrorCode.INVALID, "JoinReady arrived before the writes that it covers");
             return;
         }
         // 1. Everything is durable. 2. Only then the mirror may call itself trustworthy. 3. Only

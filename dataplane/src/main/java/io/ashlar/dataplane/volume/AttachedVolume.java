@@ -55,7 +55,7 @@ public interface AttachedVolume {
      * @param since an earlier snapshot's name, or a {@link SnapshotMark}
      */
     default void changes(String since, long offset, long length, Reply<List<Allocation>> reply) {
-        reply.failed(ErrorCode.INVALID, "'" + info().name() + "' is no snapshot");
+        reply.failed(ErrorCode.INVALID, "'" + info().name() + "' is not a snapshot");
     }
 
     /**

@@ -137,7 +137,7 @@ public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
             }
         }
         if (shift > 0 || numbers.size() % 2 != 0) {
-            throw new IllegalArgumentException("the last place is cut off");
+            throw new IllegalArgumentException("the last position is truncated");
         }
         List<Place> places = new ArrayList<>();
         for (int i = 0; i < numbers.size(); i += 2) {

@@ -16,7 +16,7 @@ import io.ashlar.metadata.model.ServerState;
  * of an extent is never thrown away, but its server may be down when the image boots.
  */
 final class MachineImages {
-    private static final String ONE_PROCESS = "one process a server";
+    private static final String ONE_PROCESS = "one process per server";
 
     private final World world;
     private final Nemesis nemesis;
@@ -143,7 +143,7 @@ final class MachineImages {
             return;
         }
         if (before.state() == ServerState.ALIVE) {
-            throw new Violation(ONE_PROCESS, "a clone took the place of the living " + server);
+            throw new Violation(ONE_PROCESS, "a cloned machine replaced the live " + server);
         }
         world.metadata()
                 .own(

@@ -61,7 +61,7 @@ final class ModelOrigin implements OriginSource {
                 rng.skewed(Nanos.micros(50), Nanos.millis(3)),
                 () -> {
                     if (fails) {
-                        reply.failed(ErrorCode.UNAVAILABLE, "no server has it now");
+                        reply.failed(ErrorCode.UNAVAILABLE, "no server can supply the origin now");
                     } else {
                         found.run();
                     }

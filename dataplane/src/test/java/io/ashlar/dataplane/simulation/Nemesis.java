@@ -375,7 +375,7 @@ final class Nemesis {
             coordinatorEpoch.process()
                     .run(() -> {
                         if (toAnybody) {
-                            coordinatorEpoch.coordinator().resign("nobody asks it to stay");
+                            coordinatorEpoch.coordinator().resign("orderly stop");
                         } else {
                             order(coordinatorEpoch, to);
                         }

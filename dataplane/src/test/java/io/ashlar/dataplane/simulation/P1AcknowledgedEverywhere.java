@@ -37,7 +37,7 @@ final class P1AcknowledgedEverywhere implements Checker {
         Position position =
                 sequenced
                         .position(extent, coordinatorEpoch.epoch(), write.stamp())
-                        .orElseThrow(() -> new Violation(NAME, write + " was sent to nobody"));
+                        .orElseThrow(() -> new Violation(NAME, write + " was sent to no mirror"));
         for (ModelMirror mirror : world.trustedMembers(extent)) {
             StoredBlock cell = mirror.cell(block);
             boolean holdsIt = cell.stamp(within % Content.UNITS_PER_BLOCK) == write.stamp();

@@ -35,7 +35,7 @@ final class P6OnlyMembersServe implements Checker {
     @Override
     public void changed(Command.MemberChange change, ExtentRow before, ExtentRow after) {
         if (after.inSync().isEmpty()) {
-            throw new Violation(NAME, "nobody is in sync after " + change);
+            throw new Violation(NAME, "the in-sync set is empty after " + change);
         }
         switch (change) {
             case Command.Activate activate ->

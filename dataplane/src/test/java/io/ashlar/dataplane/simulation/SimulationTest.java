@@ -19,7 +19,7 @@ final class SimulationTest {
             assertEquals(List.of(), List.copyOf(outcome.trace()), outcome::report);
             answers += outcome.answers();
         }
-        assertTrue(answers > 100L * SEEDS, "hardly anything was asked: " + answers);
+        assertTrue(answers > 100L * SEEDS, "too few requests were made: " + answers);
     }
 
     /** A frozen server reads it when the client has its next connection already. */

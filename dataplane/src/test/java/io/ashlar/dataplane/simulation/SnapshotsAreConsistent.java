@@ -27,7 +27,7 @@ import java.util.Set;
  */
 final class SnapshotsAreConsistent implements Checker {
 
-    private static final String NAME = "snapshots are true";
+    private static final String NAME = "snapshots are consistent";
 
     /** Not all units of a run are worth a look. */
     private static final int UNITS = 64;
@@ -113,7 +113,7 @@ final class SnapshotsAreConsistent implements Checker {
         }
         for (SnapshotRow row : world.metadata().tables().snapshots().rows()) {
             if (!row.taken()) {
-                throw new Violation(NAME, row + " is still to be taken");
+                throw new Violation(NAME, row + " has not been taken");
             }
             Optional.ofNullable(taken.get(row.id())).ifPresent(this::checkMirrors);
         }
@@ -161,7 +161,7 @@ final class SnapshotsAreConsistent implements Checker {
             if (from > to) {
                 throw new Violation(
                         NAME,
-                        "%s shows no moment: %s from %d, %s until %d"
+                        "%s matches no point in time: %s from %d, %s until %d"
                                 .formatted(row, latest, from, earliest, to));
             }
         }

@@ -38,7 +38,7 @@ final class TargetedRestart {
     private void look() {
         Optional<Server> victim = resyncing().or(this::claimedTwice);
         if (victim.isPresent()) {
-            world.trace().add("nemesis", "restarts " + victim.get() + " from its ambush");
+            world.trace().add("nemesis", "restarts " + victim.get() + " by a targeted restart");
             until = 0;
             nemesis.bounce(victim.get());
         } else if (world.eventQueue().now() < until) {
