@@ -39,7 +39,7 @@ final class ArrowsTest {
                             "java.util.concurrent..");
 
     @ArchTest
-    static final ArchRule THE_STATE_MACHINES_HAVE_NO_CLOCK_AND_NO_DICE =
+    static final ArchRule THE_STATE_MACHINES_USE_NO_CLOCK_OR_RANDOMNESS =
             noClasses()
                     .that()
                     .resideInAnyPackage(PURE)
@@ -54,7 +54,7 @@ final class ArrowsTest {
                     .belongToAnyOf(java.util.Random.class, Thread.class, java.time.Clock.class);
 
     @ArchTest
-    static final ArchRule THE_STATE_MACHINES_KNOW_NO_SHELL =
+    static final ArchRule THE_STATE_MACHINES_DO_NOT_DEPEND_ON_THEIR_CALLERS =
             noClasses()
                     .that()
                     .resideInAnyPackage(PURE)
@@ -70,7 +70,7 @@ final class ArrowsTest {
                             ROOT + "store.file..");
 
     @ArchTest
-    static final ArchRule A_LEASE_KNOWS_THE_WORLD_BY_ITS_PORT =
+    static final ArchRule LEASES_DO_IO_ONLY_THROUGH_THEIR_PORT =
             noClasses()
                     .that()
                     .resideInAPackage(ROOT + "lease..")
@@ -87,7 +87,7 @@ final class ArrowsTest {
                             "java.nio..");
 
     @ArchTest
-    static final ArchRule A_FRONT_END_KNOWS_VOLUMES_ONLY =
+    static final ArchRule A_FRONT_END_DEPENDS_ONLY_ON_VOLUMES =
             noClasses()
                     .that()
                     .resideInAPackage(ROOT + "nbd..")
@@ -119,7 +119,7 @@ final class ArrowsTest {
                             "java.util.concurrent..");
 
     @ArchTest
-    static final ArchRule A_DEVICE_KNOWS_NO_NETWORK =
+    static final ArchRule THE_STORE_DOES_NOT_DEPEND_ON_THE_NETWORK =
             noClasses()
                     .that()
                     .resideInAPackage(ROOT + "store..")
@@ -150,7 +150,7 @@ final class ArrowsTest {
                             "io.ashlar.metadata.event..");
 
     @ArchTest
-    static final ArchRule ONLY_THE_SERVER_PUTS_PARTS_TOGETHER =
+    static final ArchRule NO_PACKAGE_DEPENDS_ON_THE_SERVER =
             classes()
                     .that()
                     .resideInAPackage(ROOT + "server..")
@@ -159,6 +159,6 @@ final class ArrowsTest {
                     .byAnyPackage(ROOT + "server..");
 
     @ArchTest
-    static final ArchRule NO_PACKAGES_FORM_A_CIRCLE =
+    static final ArchRule PACKAGES_ARE_FREE_OF_CYCLES =
             slices().matching(ROOT + "(**)").should().beFreeOfCycles();
 }

@@ -42,7 +42,8 @@ public final class ByteAccess {
         long end = Blocks.covering(offset + length);
         int from = (int) (offset - (first << Blocks.SHIFT));
         Reply<Payload> blocks =
-                Reply.then(kept -> reply.done(slice(cipher.open(first, kept), from, length)), reply);
+                Reply.then(
+                        kept -> reply.done(slice(cipher.open(first, kept), from, length)), reply);
         locks.read(first, end, () -> volume.read(first, (int) (end - first), blocks));
     }
 

@@ -120,7 +120,8 @@ final class ExtentCoordinator implements Writes.Listener {
     /** Whether there is something to do that nobody has to ask for. */
     boolean resyncing() {
         return !resyncs.isEmpty()
-                || (state.enoughNonRetiring() && state.row().inSync().size() > state.row().staying());
+                || (state.enoughNonRetiring()
+                        && state.row().inSync().size() > state.row().staying());
     }
 
     boolean cutOff() {
@@ -319,7 +320,11 @@ final class ExtentCoordinator implements Writes.Listener {
         }
         if (message.reply() instanceof MirrorReply.Refused refused) {
             long accepted = refused.accepted();
-            stepDown("mirror " + session.mirror() + " was fenced by another coordinator under epoch " + accepted);
+            stepDown(
+                    "mirror "
+                            + session.mirror()
+                            + " was fenced by another coordinator under epoch "
+                            + accepted);
         } else if (message.conn() == session.conn()) {
             quiescent = false;
             received(session, message.reply());
@@ -379,7 +384,8 @@ final class ExtentCoordinator implements Writes.Listener {
         } else if (!reads.received(session, corrupt)) {
             eachResync(resync -> {
                 if (resync.received(corrupt)) {
-                    reads.repairBlocks(session, corrupt); // with a copy of another member, if there is one
+                    reads.repairBlocks(
+                            session, corrupt); // with a copy of another member, if there is one
                 }
             });
         }
@@ -666,7 +672,9 @@ final class ExtentCoordinator implements Writes.Listener {
                     session.state() == MirrorSession.State.FAILED
                             && session.inStateFor(state.now()) > state.timing.term()
                             && membership.mayTry(session);
-            if (session.linkUp() && state.wanted(session) && (session.state() == MirrorSession.State.NONE || retry)) {
+            if (session.linkUp()
+                    && state.wanted(session)
+                    && (session.state() == MirrorSession.State.NONE || retry)) {
                 state.fence(session);
             }
         }

@@ -46,7 +46,9 @@ final class FailureDetector {
     private boolean overdue(MirrorSession session, boolean clientWaits) {
         long now = state.now();
         long waited =
-                session.state() == MirrorSession.State.FENCING ? session.inStateFor(now) : session.silentFor(now);
+                session.state() == MirrorSession.State.FENCING
+                        ? session.inStateFor(now)
+                        : session.silentFor(now);
         return exceeds(waited, timing.silenceLimit())
                 && (exceeds(waited, slowLimit())
                         || (clientWaits && serverSilent(session, timing.silenceLimit())));

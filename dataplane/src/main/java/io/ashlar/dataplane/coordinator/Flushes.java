@@ -102,7 +102,9 @@ final class Flushes {
         }
     }
 
-    /** Sends the open flushes that {@code session} has not answered; after the writes they cover. */
+    /**
+     * Sends the open flushes that {@code session} has not answered; after the writes they cover.
+     */
     void resend(MirrorSession session) {
         open.forEach((id, flush) -> {
             if (!flush.answered().contains(session.mirror())) {

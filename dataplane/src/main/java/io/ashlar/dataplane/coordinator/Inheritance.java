@@ -139,7 +139,8 @@ final class Inheritance {
         long first = firstBlock + read.range().first() + inherited.from();
         int count = inherited.to() - inherited.from();
         if (read.survey()) {
-            origin.survey(first, count, Reply.then(kinds -> then.done(inherited.with(kinds)), then));
+            origin.survey(
+                    first, count, Reply.then(kinds -> then.done(inherited.with(kinds)), then));
         } else {
             origin.read(first, count, Reply.then(found -> then.done(inherited.with(found)), then));
         }

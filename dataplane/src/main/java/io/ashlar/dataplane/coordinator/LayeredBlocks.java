@@ -32,7 +32,8 @@ public record LayeredBlocks(BlockSource own, BlockSource origin) implements Bloc
         }
     }
 
-    private void inherit(long first, InheritedRead part, @Nullable Payload found, Reply<Payload> reply) {
+    private void inherit(
+            long first, InheritedRead part, @Nullable Payload found, Reply<Payload> reply) {
         origin.read(
                 first + part.from(),
                 part.to() - part.from(),

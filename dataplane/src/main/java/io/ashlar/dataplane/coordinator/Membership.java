@@ -112,7 +112,9 @@ final class Membership {
             Due due = leaving.get(session.mirror());
             if (due == null || due.why() != why.get()) {
                 leaving.put(session.mirror(), new Due(why.get(), state.now()));
-                others(session).filter(MirrorSession::ready).forEach(o -> state.ask(o, writes.committed()));
+                others(session)
+                        .filter(MirrorSession::ready)
+                        .forEach(o -> state.ask(o, writes.committed()));
             } else if (others(session).anyMatch(other -> remains(other, due))) {
                 remove(session, due.why());
                 return;

@@ -66,7 +66,9 @@ final class MirrorLabels {
             if (session.ready()) {
                 // By this flag a mirror outside the in-sync set knows to keep its lineage.
                 boolean mayCreate = !extent.member(session);
-                extent.send(session, new MirrorRequest.Fence(session.device(), extent.label, mayCreate));
+                extent.send(
+                        session,
+                        new MirrorRequest.Fence(session.device(), extent.label, mayCreate));
             }
         }
     }

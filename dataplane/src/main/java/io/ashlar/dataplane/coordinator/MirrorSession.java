@@ -106,7 +106,12 @@ final class MirrorSession {
     private long readTimedOutAt;
 
     /** Its sessions have numbers above {@code sessionNumberBase}. */
-    MirrorSession(LocationRow location, boolean local, boolean expected, long sessionNumberBase, long now) {
+    MirrorSession(
+            LocationRow location,
+            boolean local,
+            boolean expected,
+            long sessionNumberBase,
+            long now) {
         this.conn = sessionNumberBase;
         this.location = location;
         this.local = local;

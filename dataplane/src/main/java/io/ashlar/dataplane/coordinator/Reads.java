@@ -228,7 +228,10 @@ final class Reads {
         int cost = Integer.MAX_VALUE;
         for (MirrorSession session : state.sessions()) {
             if (canSupply(session, read)) {
-                int late = read.wasLateAt(session) ? 2 : session.slowForReads(now, state.timing) ? 1 : 0;
+                int late =
+                        read.wasLateAt(session)
+                                ? 2
+                                : session.slowForReads(now, state.timing) ? 1 : 0;
                 int here = late * LATE + (session.local() ? 0 : 1 + session.reading());
                 if (here < cost) {
                     best = session;
@@ -254,7 +257,8 @@ final class Reads {
         } else {
             // Damaged on its way, not on its device: nothing to repair, but read it elsewhere.
             read.corruptAt(
-                    session.mirror(), new MirrorReply.Corrupt(reply.id(), new long[0], new long[0]));
+                    session.mirror(),
+                    new MirrorReply.Corrupt(reply.id(), new long[0], new long[0]));
         }
         arrived(read);
     }

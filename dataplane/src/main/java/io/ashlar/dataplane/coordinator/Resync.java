@@ -197,7 +197,8 @@ final class Resync {
 
     /** False if there is no member to list from now; try again later. */
     boolean begin() {
-        Optional<MirrorSession> source = members().min(Comparator.comparing(session -> !session.local()));
+        Optional<MirrorSession> source =
+                members().min(Comparator.comparing(session -> !session.local()));
         if (source.isEmpty()) {
             return false;
         }
@@ -228,7 +229,8 @@ final class Resync {
         }
         BlockRange range = record.change().range();
         if (record.change() instanceof Change.Data && step != Step.LISTING) {
-            writesInFlight.add(new InFlightWrite(record.position().seq(), range.bytes(), state.now()));
+            writesInFlight.add(
+                    new InFlightWrite(record.position().seq(), range.bytes(), state.now()));
             writeBytesInFlight += range.bytes();
         }
         if (step == Step.LISTING) {
@@ -389,7 +391,10 @@ final class Resync {
     private Stream<MirrorSession> members() {
         return state.sessions().stream()
                 .filter(session ->
-                        session != target && session.ready() && state.member(session) && !session.suspect());
+                        session != target
+                                && session.ready()
+                                && state.member(session)
+                                && !session.suspect());
     }
 
     void received(MirrorReply.Image reply) {
@@ -532,7 +537,8 @@ final class Resync {
         while (!writesInFlight.isEmpty() && writesInFlight.peek().seq() <= target.acked()) {
             writeBytesInFlight -= writesInFlight.remove().bytes();
         }
-        if (!writesInFlight.isEmpty() && now - writesInFlight.peek().since() > state.timing.slowLimit() / 10) {
+        if (!writesInFlight.isEmpty()
+                && now - writesInFlight.peek().since() > state.timing.slowLimit() / 10) {
             laggedAt = now;
         }
         return writeBytesInFlight;

@@ -29,6 +29,7 @@ final class SlowMirrors {
      * @param laggedAt when it was last behind by more than it may
      */
     boolean mayJoin(MirrorId mirror, long laggedAt, long now) {
-        return !backoff.any(mirror) || (backoff.over(mirror, now) && now - laggedAt >= INITIAL_BACKOFF);
+        return !backoff.any(mirror)
+                || (backoff.over(mirror, now) && now - laggedAt >= INITIAL_BACKOFF);
     }
 }

@@ -18,7 +18,9 @@ public record SnapshotAccess(BlockSource blocks, BlockCipher cipher) {
                 first,
                 count,
                 Reply.then(
-                        kept -> reply.done(ByteAccess.slice(cipher.open(first, kept), from, length)),
+                        kept ->
+                                reply.done(
+                                        ByteAccess.slice(cipher.open(first, kept), from, length)),
                         reply));
     }
 

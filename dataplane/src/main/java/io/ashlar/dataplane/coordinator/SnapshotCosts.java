@@ -75,7 +75,8 @@ final class SnapshotCosts {
         for (SnapshotCosts extent : extents) {
             for (MirrorSession session : extent.state.required()) {
                 Answer answer = extent.answers.get(session.mirror());
-                long takes = session.bytesInFlight() + (answer == null ? 0 : together * answer.bytes);
+                long takes =
+                        session.bytesInFlight() + (answer == null ? 0 : together * answer.bytes);
                 left.merge(session.device(), -takes, Long::sum);
             }
         }

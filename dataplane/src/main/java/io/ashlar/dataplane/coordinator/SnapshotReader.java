@@ -206,7 +206,8 @@ public final class SnapshotReader implements BlockSource {
         ask(new Query(piece, null, reply, after, port.now()));
     }
 
-    private void survey(long first, int count, ScatterGather.Part<byte[]> asking, Reply<byte[]> reply) {
+    private void survey(
+            long first, int count, ScatterGather.Part<byte[]> asking, Reply<byte[]> reply) {
         int withinSnapshot = withinSnapshot(first, count);
         if (withinSnapshot == 0) {
             reply.done(new byte[count]);

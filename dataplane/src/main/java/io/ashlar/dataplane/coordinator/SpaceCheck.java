@@ -37,7 +37,9 @@ final class SpaceCheck {
 
     /** Whether a mirror that nobody has to wait for can take a change too. */
     static boolean fits(MirrorSession target, long cost) {
-        return cost == 0 || !lowOnSpace(target) || target.bytesInFlight() + cost <= target.freeBytes();
+        return cost == 0
+                || !lowOnSpace(target)
+                || target.bytesInFlight() + cost <= target.freeBytes();
     }
 
     /** What a change takes of a device. */
@@ -75,6 +77,8 @@ final class SpaceCheck {
         if (before == 0) {
             return cost <= session.freeBytes() ? Verdict.FITS : Verdict.FULL;
         }
-        return before + cost <= session.freeBytes() / IN_FLIGHT_DIVISOR ? Verdict.FITS : Verdict.UNKNOWN;
+        return before + cost <= session.freeBytes() / IN_FLIGHT_DIVISOR
+                ? Verdict.FITS
+                : Verdict.UNKNOWN;
     }
 }

@@ -26,8 +26,8 @@ import java.util.Set;
  * was decided: one that answered the fence may have gone for good while others were waited for.
  *
  * <p>After an operator's override (P6) the set is who goes on, whatever others hold: between 3 and
- * 4 it is made whole ({@link ForcedPromotion}), and promises that those who count no longer may have given
- * to an earlier coordinator run out.
+ * 4 it is made whole ({@link ForcedPromotion}), and promises that those who count no longer may
+ * have given to an earlier coordinator run out.
  */
 final class Takeover {
 
@@ -100,7 +100,9 @@ final class Takeover {
             boolean retry =
                     session.state() == MirrorSession.State.FAILED
                             && session.inStateFor(state.now()) > state.timing.term();
-            if (state.member(session) && session.linkUp() && (session.state() == MirrorSession.State.NONE || retry)) {
+            if (state.member(session)
+                    && session.linkUp()
+                    && (session.state() == MirrorSession.State.NONE || retry)) {
                 state.fence(session);
             }
         }
@@ -215,7 +217,8 @@ final class Takeover {
     private void readTail() {
         long lowest = keep.stream().mapToLong(MirrorSession::acked).min().orElse(end.seq());
         if (lowest < end.seq()) {
-            MirrorSession source = keep.stream().filter(p -> p.last().equals(end)).findFirst().orElseThrow();
+            MirrorSession source =
+                    keep.stream().filter(p -> p.last().equals(end)).findFirst().orElseThrow();
             tailRequest = state.nextRequest();
             tailSource = Optional.of(source);
             state.send(source, new MirrorRequest.ReadTail(tailRequest, lowest + 1, end.seq()));
@@ -281,7 +284,8 @@ final class Takeover {
                 || rolledAt - state.detector.slowSince() >= 0) {
             return;
         }
-        MirrorSession laggard = keep.stream().min(Comparator.comparingLong(MirrorSession::acked)).orElseThrow();
+        MirrorSession laggard =
+                keep.stream().min(Comparator.comparingLong(MirrorSession::acked)).orElseThrow();
         MirrorSession hung = tailSource.orElse(laggard);
         hung.failed(state.now());
         broken(hung);
@@ -299,7 +303,8 @@ final class Takeover {
     private void finishRolling() {
         if (phase != Phase.ROLLING
                 || keep.stream().anyMatch(p -> p.acked() < end.seq())
-                || (excludesMembers() && keep.stream().anyMatch(p -> !p.answeredSince(decidedAt)))) {
+                || (excludesMembers()
+                        && keep.stream().anyMatch(p -> !p.answeredSince(decidedAt)))) {
             return;
         }
         if (!state.row().overridden()) {

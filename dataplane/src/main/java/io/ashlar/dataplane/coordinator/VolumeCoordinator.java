@@ -117,7 +117,8 @@ public final class VolumeCoordinator {
                             layout.blocksOf(row.index(), volume.sizeBytes()),
                             volume.policy().key(),
                             labels.lineage(row.index()));
-            List<MirrorSession> sessions = row.mirrors().stream().map(mirror -> session(view, mirror)).toList();
+            List<MirrorSession> sessions =
+                    row.mirrors().stream().map(mirror -> session(view, mirror)).toList();
             ExtentState state =
                     new ExtentState(label, epoch, row, sessions, volume.policy(), timing, port);
             ExtentCoordinator extent =
@@ -136,7 +137,9 @@ public final class VolumeCoordinator {
         LocationRow location = Objects.requireNonNull(view.locations().get(mirror));
         servers.add(location.server());
         boolean local = location.server().equals(self);
-        MirrorSession session = new MirrorSession(location, local, alive(view, location), sessionNumberBase, port.now());
+        MirrorSession session =
+                new MirrorSession(
+                        location, local, alive(view, location), sessionNumberBase, port.now());
         if (linked.contains(location.server())) {
             session.link(true, port.now());
         }

@@ -245,7 +245,9 @@ final class Writes {
         if (SpaceCheck.lowOnSpace(session)) {
             for (UncommittedWrite write : open) {
                 bytesInFlight +=
-                        write.seq() > session.acked() ? SpaceCheck.cost(write.record().change()) : 0;
+                        write.seq() > session.acked()
+                                ? SpaceCheck.cost(write.record().change())
+                                : 0;
             }
         }
         session.setBytesInFlight(bytesInFlight);

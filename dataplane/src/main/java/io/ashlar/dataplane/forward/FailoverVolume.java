@@ -160,7 +160,8 @@ public final class FailoverVolume implements AttachedVolume {
             mustReportLoss = false;
             reply.failed(
                     ErrorCode.LOST_UNFLUSHED,
-                    "unflushed writes were lost, because every mirror lost power or by an" + " operator's override");
+                    "unflushed writes were lost, because every mirror lost power or by an"
+                            + " operator's override");
         } else {
             reply.done(Done.DONE);
         }

@@ -57,7 +57,9 @@ public final class Forwarder {
     public void open(VolumeId volume, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session == null) {
-            reply.failed(ErrorCode.UNAVAILABLE, "volume " + volume + " has no open forwarding session on this server");
+            reply.failed(
+                    ErrorCode.UNAVAILABLE,
+                    "volume " + volume + " has no open forwarding session on this server");
         } else {
             session.attach(reply);
         }

@@ -132,7 +132,8 @@ final class HostedSession implements AttachBarrier.Participant {
                     0,
                     new ForwardReply.Refused(
                             ErrorCode.WRONG_VERSION,
-                            "the volume is published to nodes, and this server runs a version that" + " does not enforce publications"));
+                            "the volume is published to nodes, and this server runs a version that"
+                                    + " does not enforce publications"));
             end(() -> {});
             return;
         }
@@ -199,7 +200,8 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     private void rollCallTimedOut() {
-        sendReply(new ForwardReply.Lost("the check for disconnected clients (roll call) timed out"));
+        sendReply(
+                new ForwardReply.Lost("the check for disconnected clients (roll call) timed out"));
         end(() -> {});
     }
 

@@ -70,7 +70,8 @@ public final class HostedSessions {
      * already: after 1 s at the latest, or 2 s if others have just come before it.
      */
     public void arrived(VolumeId volume, Runnable settled) {
-        arrivals.computeIfAbsent(volume, v -> new AttachBarrier(() -> participants(v))).add(settled);
+        arrivals.computeIfAbsent(volume, v -> new AttachBarrier(() -> participants(v)))
+                .add(settled);
     }
 
     private List<AttachBarrier.Participant> participants(VolumeId volume) {

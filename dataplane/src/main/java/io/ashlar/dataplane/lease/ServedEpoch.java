@@ -322,7 +322,9 @@ public final class ServedEpoch {
                 answer -> {
                     reportingCopy = false;
                     if (answer instanceof Answer.Done) {
-                        watcher.happened(this, "stands alone: all data of its origin snapshot has been copied");
+                        watcher.happened(
+                                this,
+                                "stands alone: all data of its origin snapshot has been copied");
                         standAlone();
                     }
                 });
@@ -398,7 +400,8 @@ public final class ServedEpoch {
                         if (answer instanceof Answer.Rejected rejected) {
                             watcher.happened(
                                     ServedEpoch.this,
-                                    "retrying a snapshot that the metadata group rejected: " + rejected.message());
+                                    "retrying a snapshot that the metadata group rejected: "
+                                            + rejected.message());
                             coordinator.notTaken(snapshot);
                         }
                     });

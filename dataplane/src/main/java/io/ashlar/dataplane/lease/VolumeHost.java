@@ -139,7 +139,9 @@ public final class VolumeHost {
             return;
         }
         if (yieldUntil - context.now() > 0) {
-            fail(ErrorCode.HELD, "the mirrors of volume '" + name + "' cannot be reached from this server");
+            fail(
+                    ErrorCode.HELD,
+                    "the mirrors of volume '" + name + "' cannot be reached from this server");
             return;
         }
         acquiring = true;

@@ -47,7 +47,8 @@ final class RequestHandler {
             return;
         }
         switch (request) {
-            case MirrorRequest.Fence _ -> throw new IllegalStateException("a fence must be handled by Mirror");
+            case MirrorRequest.Fence _ ->
+                    throw new IllegalStateException("a fence must be handled by Mirror");
             case MirrorRequest.Ask ask -> ask(ask);
             case MirrorRequest.Release _ -> mirror.releaseReadLease();
             case MirrorRequest.Write write -> write(write.record());
@@ -62,9 +63,7 @@ final class RequestHandler {
             case MirrorRequest.ReadAsOf _, MirrorRequest.SurveyAsOf _, MirrorRequest.ListSince _ ->
                     throw new IllegalStateException("a snapshot read must be handled by Mirror");
             case MirrorRequest.ReadTail tail ->
-                    query(
-                            new StoreRequest.ReadTail(tail.from(), tail.to(), TAIL_BYTES),
-                            tail.id());
+                    query(new StoreRequest.ReadTail(tail.from(), tail.to(), TAIL_BYTES), tail.id());
             case MirrorRequest.ReadImage image ->
                     query(new StoreRequest.ReadImage(image.page(), image.mask()), image.id());
             case MirrorRequest.StartResync start -> {
@@ -183,7 +182,10 @@ final class RequestHandler {
 
     private void joinReady(MirrorRequest.JoinReady join) {
         if (join.through() >= journal.nextSeq()) {
-            mirror.fail(mirror.session(), ErrorCode.INVALID, "JoinReady arrived before the writes that it covers");
+            mirror.fail(
+                    mirror.session(),
+                    ErrorCode.INVALID,
+                    "JoinReady arrived before the writes that it covers");
             return;
         }
         // 1. Everything is durable. 2. Only then the mirror may call itself trustworthy. 3. Only

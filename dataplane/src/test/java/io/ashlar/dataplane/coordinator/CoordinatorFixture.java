@@ -117,7 +117,8 @@ final class CoordinatorFixture implements CoordinatorPort {
 
     /** Nothing was ever written. */
     static CoordinatorFixture blank(Optional<BlockSource> origin) {
-        return new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 0, 0, List.of(A, B), origin, 2);
+        return new CoordinatorFixture(
+                List.of(A, B), 1L << 40, 1L << 40, 0, 0, List.of(A, B), origin, 2);
     }
 
     /** The volume is a clone, and both mirrors are in sync. */
@@ -139,7 +140,8 @@ final class CoordinatorFixture implements CoordinatorPort {
 
     /** Both mirrors are in sync, and only the servers of some can be reached. */
     static CoordinatorFixture reaching(List<MirrorId> reached) {
-        return new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
+        return new CoordinatorFixture(
+                List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
     }
 
     /** Both mirrors are in sync and end at these seqs, the tables record a flush, no link is up. */

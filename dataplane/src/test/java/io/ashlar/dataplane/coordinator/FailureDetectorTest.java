@@ -34,7 +34,8 @@ final class FailureDetectorTest {
                 .toList();
     }
 
-    private static void leavesBetween(CoordinatorFixture fixture, long earliest, long latest, List<String> why) {
+    private static void leavesBetween(
+            CoordinatorFixture fixture, long earliest, long latest, List<String> why) {
         fixture.pass(earliest);
         assertEquals(List.of(), departures(fixture));
         fixture.pass(latest - earliest);

@@ -15,7 +15,8 @@ final class FlushTest {
 
     private static final long PLENTY = 1L << 40;
 
-    private final CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+    private final CoordinatorFixture fixture =
+            new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
 
     private void synced() {
         for (var mirror : List.of(A, B)) {

@@ -21,7 +21,8 @@ final class GroupSnapshotsTest {
 
     private static final SnapshotId SNAPSHOT = new SnapshotId(7);
 
-    private final CoordinatorFixture stage = new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40);
+    private final CoordinatorFixture stage =
+            new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40);
 
     /** Brings the coordinator to where it has said that it is ready. */
     private Command ready() {

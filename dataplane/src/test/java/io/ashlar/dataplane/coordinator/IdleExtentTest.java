@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 final class IdleExtentTest {
     private static final long PLENTY = 1L << 40;
 
-    private final CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
+    private final CoordinatorFixture fixture =
+            new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);
 
     @BeforeEach
     void fallIdle() {

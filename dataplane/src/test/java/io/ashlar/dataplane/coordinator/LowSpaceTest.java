@@ -26,7 +26,8 @@ final class LowSpaceTest {
     /** What a change of one block is counted as. */
     private static final long ONE = 8192;
 
-    private final CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, LITTLE);
+    private final CoordinatorFixture fixture =
+            new CoordinatorFixture(List.of(A, B), PLENTY, LITTLE);
 
     private void bothHaveAll() {
         fixture.written(A);

@@ -71,7 +71,8 @@ final class RollbackTest {
         fixture.reply(
                 mirror,
                 new MirrorReply.Flushed(
-                        CoordinatorFixture.only(fixture.taken(mirror), MirrorRequest.Flush.class).id()));
+                        CoordinatorFixture.only(fixture.taken(mirror), MirrorRequest.Flush.class)
+                                .id()));
     }
 
     @Test
@@ -117,7 +118,11 @@ final class RollbackTest {
         fixture.reply(
                 B, new MirrorReply.Fenced(new Position(1, 7), false, new BlockSet(), 5, 1L << 40));
 
-        assertEquals(5, CoordinatorFixture.only(fixture.taken(A), MirrorRequest.ListChanged.class).after());
-        assertEquals(5, CoordinatorFixture.only(fixture.taken(B), MirrorRequest.ListChanged.class).after());
+        assertEquals(
+                5,
+                CoordinatorFixture.only(fixture.taken(A), MirrorRequest.ListChanged.class).after());
+        assertEquals(
+                5,
+                CoordinatorFixture.only(fixture.taken(B), MirrorRequest.ListChanged.class).after());
     }
 }

@@ -127,7 +127,8 @@ interface BugInjector {
     }
 
     /** A coordinator proposes. */
-    default void propose(CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
+    default void propose(
+            CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
         retriedCommand.begin();
     }
 

@@ -88,7 +88,8 @@ final class Client {
             refused(asked);
             return;
         }
-        ClientConnection called = new ClientConnection(this, asked, process.get().frontEnd(), volume);
+        ClientConnection called =
+                new ClientConnection(this, asked, process.get().frontEnd(), volume);
         clientConnection = Optional.of(called);
         process.get()
                 .run(() ->
@@ -115,9 +116,7 @@ final class Client {
 
     private void refused(long asked) {
         world.eventQueue()
-                .after(
-                        rng.between(Nanos.millis(10), Nanos.millis(200)),
-                        () -> connectAgain(asked));
+                .after(rng.between(Nanos.millis(10), Nanos.millis(200)), () -> connectAgain(asked));
     }
 
     private void connectAgain(long asked) {

@@ -13,7 +13,8 @@ final class ClientsAreDetached implements Checker {
 
     private static void check(CoordinatorEpoch coordinatorEpoch) {
         if (!coordinatorEpoch.attachments().isEmpty()) {
-            throw new Violation("clients are detached", coordinatorEpoch + " is over, and still has clients");
+            throw new Violation(
+                    "clients are detached", coordinatorEpoch + " is over, and still has clients");
         }
     }
 }

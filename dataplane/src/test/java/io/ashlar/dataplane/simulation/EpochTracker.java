@@ -38,7 +38,8 @@ final class EpochTracker implements LeaseWatcher {
     @Override
     public void began(ServedEpoch epoch) {
         happened(epoch, "is coordinated under epoch " + epoch.number());
-        CoordinatorEpoch coordinatorEpoch = new CoordinatorEpoch(process, world.volume(epoch.volume()), epoch);
+        CoordinatorEpoch coordinatorEpoch =
+                new CoordinatorEpoch(process, world.volume(epoch.volume()), epoch);
         latest.put(epoch.volume(), coordinatorEpoch);
         running.add(coordinatorEpoch);
         tickLater(coordinatorEpoch, epoch);

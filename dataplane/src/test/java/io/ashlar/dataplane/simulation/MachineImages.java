@@ -50,8 +50,7 @@ final class MachineImages {
         }
         boolean beforeLastStart = image.generation().own().number() < registered(server).number();
         // Else recovery tells from the boot id, the mount or the log's inode that it is an image.
-        boolean looksClean =
-                beforeLastStart || (rng.percent(80) && flushesRevealIt(server, image));
+        boolean looksClean = beforeLastStart || (rng.percent(80) && flushesRevealIt(server, image));
         boot(server, image, looksClean);
     }
 
@@ -119,8 +118,7 @@ final class MachineImages {
             nemesis.later(Nanos.seconds(5), () -> server.cutFromMetadata(false));
         }
         nemesis.later(
-                rng.between(Nanos.millis(100), Nanos.seconds(5)),
-                () -> bootClone(server, image));
+                rng.between(Nanos.millis(100), Nanos.seconds(5)), () -> bootClone(server, image));
     }
 
     /**
@@ -138,8 +136,7 @@ final class MachineImages {
                 server.registration(before.nonce(), server.address(), registered(server));
         image.generation(image.generation().next(registered(server), rng.nextLong()));
         HostPort elsewhere = new HostPort("127.0.0.2", server.address().port());
-        if (!admitted(
-                server.registration(rng.nextLong(), elsewhere, image.generation().own()))) {
+        if (!admitted(server.registration(rng.nextLong(), elsewhere, image.generation().own()))) {
             return;
         }
         if (before.state() == ServerState.ALIVE) {

@@ -19,7 +19,8 @@ final class MetadataBugs {
     /** A removal counts as done when it is proposed. */
     static final class AssumedRemoval implements BugInjector {
         @Override
-        public void propose(CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
+        public void propose(
+                CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
             retriedCommand.begin();
             if (change instanceof Command.RemoveMember remove) {
                 ExtentRow row = known(from, change);
@@ -45,7 +46,8 @@ final class MetadataBugs {
     /** An addition without an answer counts as refused after a while; it may yet arrive. */
     static final class NoAnswerIsNo implements BugInjector {
         @Override
-        public void propose(CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
+        public void propose(
+                CoordinatorEpoch from, Command.MemberChange change, RetriedCommand retriedCommand) {
             retriedCommand.begin();
             if (change instanceof Command.AddMember) {
                 from.process()

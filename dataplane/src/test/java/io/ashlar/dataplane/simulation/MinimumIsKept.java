@@ -31,7 +31,9 @@ final class MinimumIsKept implements Checker {
             if (world.current(coordinatorEpoch) && members <= world.setup().minInSync()) {
                 throw new Violation(NAME, "only " + members + " are in sync, yet " + removal);
             }
-            left.put(new Left(coordinatorEpoch, removal.extent(), removal.mirror()), world.eventQueue().now());
+            left.put(
+                    new Left(coordinatorEpoch, removal.extent(), removal.mirror()),
+                    world.eventQueue().now());
         }
         if (note instanceof Note.MemberAdded added) {
             Long since = left.remove(new Left(coordinatorEpoch, added.extent(), added.mirror()));

@@ -24,7 +24,8 @@ final class MirrorBugs {
     /** Every fence is presented as the newest session of the highest epoch seen. */
     static final class AnyEpoch implements BugInjector {
 
-        private record Session(ServerProcess at, MirrorId mirror, long link, long epoch, long conn) {}
+        private record Session(
+                ServerProcess at, MirrorId mirror, long link, long epoch, long conn) {}
 
         private record Presented(ServerProcess at, MirrorId mirror, long conn) {}
 

@@ -317,7 +317,8 @@ final class ModelMirror {
         int block = (int) repair.block();
         Undo undo = undo(last, block, 1);
         if (cells[block].seq() == repair.seq()) {
-            cells[block] = StoredBlock.data(repair.seq(), repair.payload(), 0).over(cells[block].older());
+            cells[block] =
+                    StoredBlock.data(repair.seq(), repair.payload(), 0).over(cells[block].older());
         }
         return undo;
     }

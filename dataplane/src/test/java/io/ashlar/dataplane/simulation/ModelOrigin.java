@@ -115,7 +115,9 @@ final class ModelOrigin implements OriginSource {
                         () -> {
                             if (world.current(coordinatorEpoch) && allInSync(coordinatorEpoch)) {
                                 world.leavesOrigin(coordinatorEpoch.volume());
-                                coordinatorEpoch.process().after(0, () -> answer.accept(new Answer.Done()));
+                                coordinatorEpoch
+                                        .process()
+                                        .after(0, () -> answer.accept(new Answer.Done()));
                             }
                         });
     }

@@ -27,7 +27,10 @@ final class MovesKeepRedundancy implements Checker {
             ExtentRow row = world.row(removal.extent());
             moves.add(
                     new Command.RemoveMember(
-                            row.id(), coordinatorEpoch.epoch(), row.setVersion(), removal.mirror()));
+                            row.id(),
+                            coordinatorEpoch.epoch(),
+                            row.setVersion(),
+                            removal.mirror()));
         }
     }
 

@@ -367,15 +367,18 @@ final class Nemesis {
     /** Only who hears the metadata group can be asked to. */
     private void handOver() {
         List<CoordinatorEpoch> coordinatorEpochs =
-                world.coordinatorEpochs().stream().filter(t -> !t.server().cutFromMetadata()).toList();
+                world.coordinatorEpochs().stream()
+                        .filter(t -> !t.server().cutFromMetadata())
+                        .toList();
         if (!coordinatorEpochs.isEmpty()) {
             CoordinatorEpoch coordinatorEpoch = rng.pick(coordinatorEpochs);
             ServerId to = rng.pick(world.servers()).id();
             boolean toAnybody = rng.oneIn(2);
-            coordinatorEpoch.process()
+            coordinatorEpoch
+                    .process()
                     .run(() -> {
                         if (toAnybody) {
-                            coordinatorEpoch.coordinator().resign("orderly stop");
+                            coordinatorEpoch.coordinator().resign("forced by the nemesis");
                         } else {
                             order(coordinatorEpoch, to);
                         }

@@ -67,7 +67,8 @@ final class Network {
     }
 
     /** Connects two processes. */
-    Connection cable(ServerProcess near, Connection.End nearEnd, ServerProcess far, Connection.End farEnd) {
+    Connection cable(
+            ServerProcess near, Connection.End nearEnd, ServerProcess far, Connection.End farEnd) {
         Connection cable = new Connection(near, nearEnd, far, farEnd, this, eventQueue, rng);
         live.add(cable);
         return cable;

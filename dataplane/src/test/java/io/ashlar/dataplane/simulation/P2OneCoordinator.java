@@ -47,7 +47,8 @@ final class P2OneCoordinator implements Checker {
     private void check(Volume volume) {
         List<CoordinatorEpoch> coordinatorEpochs = world.coordinatorEpochs(volume);
         if (coordinatorEpochs.size() < 2) {
-            coordinatorEpochs.forEach(coordinatorEpoch -> checkRequired(coordinatorEpoch, coordinatorEpoch.coordinator().status()));
+            coordinatorEpochs.forEach(coordinatorEpoch ->
+                    checkRequired(coordinatorEpoch, coordinatorEpoch.coordinator().status()));
             return;
         }
         List<CoordinatorEpoch> entitled = new ArrayList<>();
@@ -70,7 +71,8 @@ final class P2OneCoordinator implements Checker {
                                 + entitled);
             }
         }
-        coordinatorEpochs.forEach(coordinatorEpoch -> checkRequired(coordinatorEpoch, coordinatorEpoch.coordinator().status()));
+        coordinatorEpochs.forEach(coordinatorEpoch ->
+                checkRequired(coordinatorEpoch, coordinatorEpoch.coordinator().status()));
     }
 
     private void checkRequired(CoordinatorEpoch coordinatorEpoch, List<ExtentStatus> extents) {

@@ -54,9 +54,14 @@ final class P5LossIsTold implements Checker {
 
     @Override
     public void flushed(CoordinatorEpoch coordinatorEpoch, long begun) {
-        flushed.add(new Flushed(coordinatorEpoch.volume(), coordinatorEpoch.epoch(), begun, world.history().tick()));
-        unflushed.removeIf(
-                write -> write.at() < begun && coordinatorEpoch.volume().extents().contains(write.extent()));
+        flushed.add(
+                new Flushed(
+                        coordinatorEpoch.volume(),
+                        coordinatorEpoch.epoch(),
+                        begun,
+                        world.history().tick()));
+        unflushed.removeIf(write ->
+                write.at() < begun && coordinatorEpoch.volume().extents().contains(write.extent()));
     }
 
     @Override

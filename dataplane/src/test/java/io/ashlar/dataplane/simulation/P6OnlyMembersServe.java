@@ -96,9 +96,15 @@ final class P6OnlyMembersServe implements Checker {
                             false;
                 };
         ExtentId extent = world.extentOf(message.mirror());
-        if (reads && world.current(coordinatorEpoch) && !members(extent).contains(message.mirror())) {
+        if (reads
+                && world.current(coordinatorEpoch)
+                && !members(extent).contains(message.mirror())) {
             throw new Violation(
-                    NAME, coordinatorEpoch + " reads from mirror " + message.mirror() + ", which is stale");
+                    NAME,
+                    coordinatorEpoch
+                            + " reads from mirror "
+                            + message.mirror()
+                            + ", which is stale");
         }
     }
 }

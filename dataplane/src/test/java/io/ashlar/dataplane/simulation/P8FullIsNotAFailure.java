@@ -33,7 +33,8 @@ final class P8FullIsNotAFailure implements Checker {
             throw new Violation(NAME, zero + " found no space");
         }
         if (world.calm() && world.servers().stream().allMatch(P8FullIsNotAFailure::hasRoom)) {
-            throw new Violation(NAME, attempt + " failed with NO_SPACE although there is free space");
+            throw new Violation(
+                    NAME, attempt + " failed with NO_SPACE although there is free space");
         }
     }
 

@@ -14,29 +14,39 @@ enum PlantedBug {
     MIRROR_FORGETS_ACCEPTED_EPOCH(
             "a restart forgets the accepted epoch", RecoveryBugs.AcceptedEpoch::new),
     MIRROR_FORGETS_PROMISE("H4: a restart forgets the read lease", RecoveryBugs.Promise::new),
-    REBOOTED_MIRROR_TRUSTED("H5: a mirror is trusted after an unclean start", RecoveryBugs.Reboot::new),
+    REBOOTED_MIRROR_TRUSTED(
+            "H5: a mirror is trusted after an unclean start", RecoveryBugs.Reboot::new),
     STALE_BLOCKS_FORGOTTEN("H10: a restart forgets the stale blocks", RecoveryBugs.Stale::new),
-    APPEND_ANSWERED_EARLY("an append is acknowledged before the device has it", MirrorBugs.Early::new),
+    APPEND_ANSWERED_EARLY(
+            "an append is acknowledged before the device has it", MirrorBugs.Early::new),
     FLUSH_WITHOUT_SYNC("P4: flushed, but not synced", MirrorBugs.NoSync::new),
     TRIM_FORGETS_SEQ("H14: a trimmed block loses its seq", MirrorBugs.TrimForgets::new),
     CLEANER_DROPS_TAILS("H12: the cleaner keeps only the newest change", MirrorBugs.NoFloor::new),
     JOINS_WITHOUT_SYNC("H7: a mirror joins without a sync", CoordinatorBugs.NoJoinSync::new),
     SERVES_WITHOUT_PROMISES("P3: reads are served without read leases", CoordinatorBugs.NoAsk::new),
-    ACKNOWLEDGES_AFTER_ONE("P1: one mirror's acknowledgement is enough", CoordinatorBugs.OneAcknowledgement::new),
+    ACKNOWLEDGES_AFTER_ONE(
+            "P1: one mirror's acknowledgement is enough", CoordinatorBugs.OneAcknowledgement::new),
     FLUSHES_ONE_MIRROR("P4: one mirror's flush is enough", CoordinatorBugs.OneFlush::new),
-    TAIL_NOT_ROLLED_FORWARD("H12: lagging mirrors are not rolled forward", CoordinatorBugs.NoRoll::new),
-    SILENT_MEMBER_TAKEN_FOR_LOST("H6: a lossy takeover ignores a silent member", CoordinatorBugs.Hasty::new),
+    TAIL_NOT_ROLLED_FORWARD(
+            "H12: lagging mirrors are not rolled forward", CoordinatorBugs.NoRoll::new),
+    SILENT_MEMBER_TAKEN_FOR_LOST(
+            "H6: a lossy takeover ignores a silent member", CoordinatorBugs.Hasty::new),
     LOSS_FORGOTTEN("P5: the next coordinator does not report a loss", MetadataBugs.NoLoss::new),
     RESYNC_FROM_WRONG_SEQ("P7: a resync starts at too high a seq", ResyncBugs.WrongSeq::new),
-    RESYNC_IGNORES_TARGET("P7: the target's divergent changes are kept", ResyncBugs.SourceOnly::new),
+    RESYNC_IGNORES_TARGET(
+            "P7: the target's divergent changes are kept", ResyncBugs.SourceOnly::new),
     COPY_OVERTAKEN("H16: copies leave the ordered stream", ResyncBugs.LateCopy::new),
     REMOVAL_ASSUMED("P1: the removal is not waited for", MetadataBugs.AssumedRemoval::new),
-    UNKNOWN_TAKEN_FOR_NO("H1: an unanswered addition counts as rejected", MetadataBugs.NoAnswerIsNo::new),
+    UNKNOWN_TAKEN_FOR_NO(
+            "H1: an unanswered addition counts as rejected", MetadataBugs.NoAnswerIsNo::new),
     OLD_PROPOSALS_APPLY("H2: the epoch is not compared", MetadataBugs.AnyProposal::new),
-    MINIMUM_IGNORED("policy: a slow mirror is removed below the minimum", MetadataBugs.NoMinimum::new),
-    RETIRED_TOO_EARLY("a mirror retires before its replacement is in sync", PlacementBugs.TooEarly::new),
+    MINIMUM_IGNORED(
+            "policy: a slow mirror is removed below the minimum", MetadataBugs.NoMinimum::new),
+    RETIRED_TOO_EARLY(
+            "a mirror retires before its replacement is in sync", PlacementBugs.TooEarly::new),
     NEW_MIRROR_TAKEN_FOR_OLD("a new mirror gets no full copy", PlacementBugs.NotNew::new),
-    DROPPED_WHILE_MEMBER("P6: a retiring mirror is deleted while in sync", PlacementBugs.DropsMember::new),
+    DROPPED_WHILE_MEMBER(
+            "P6: a retiring mirror is deleted while in sync", PlacementBugs.DropsMember::new),
     NEWER_MIRROR_DROPPED("an outdated list of mirrors is trusted", PlacementBugs.OldList::new),
     ROOM_OF_LAST_APPEND("P8: a mirror reports outdated free space", FreeSpaceBugs.Own::new),
     ROOM_TO_THE_BRIM("P8: the reserve is reported as free space", FreeSpaceBugs.NoMargin::new),
@@ -47,34 +57,44 @@ enum PlantedBug {
             "H17: a client attaches before its older writes end", ForwardingBugs.NoRollCall::new),
     ANSWERED_WHEN_FORWARDED(
             "P1: the forwarder answers for the holder", ForwardingBugs.AnsweredWhenSent::new),
-    LOSS_NOT_FORWARDED("P5: the forwarder ignores the lease holder's losses", ForwardingBugs.NoLosses::new),
+    LOSS_NOT_FORWARDED(
+            "P5: the forwarder ignores the lease holder's losses", ForwardingBugs.NoLosses::new),
     LOSS_TOLD_TO_FIRST_CLIENT(
-            "P5: only one client of a session is told of a loss", ForwardingBugs.FirstClientTold::new),
+            "P5: only one client of a session is told of a loss",
+            ForwardingBugs.FirstClientTold::new),
     HISTORY_LOST("H11: only the last epoch is known", MetadataBugs.NoHistory::new),
     OVERRIDE_KEEPS_SEQS(
             "P6: stale blocks keep their seq in an override", OverrideBugs.OldSeqs::new),
     SAME_HOLDER_AFTER_RESTART("H13: the nonce stays the same", MetadataBugs.SameNonce::new),
-    COPIES_WITHOUT_VERSIONS("H26: a resync copies only current versions", SnapshotBugs.NoVersions::new),
+    COPIES_WITHOUT_VERSIONS(
+            "H26: a resync copies only current versions", SnapshotBugs.NoVersions::new),
     RESYNC_WITHOUT_CUTS("H26: a resync omits the snapshot points", SnapshotBugs.NoCuts::new),
-    NEWER_SNAPSHOTS_DROPPED("H27: an outdated list of snapshots is trusted", SnapshotBugs.OldList::new),
-    CUTS_BEFORE_ALL_HOLD("H30: a snapshot point is set before all volumes hold writes", SnapshotBugs.NotAllHold::new),
+    NEWER_SNAPSHOTS_DROPPED(
+            "H27: an outdated list of snapshots is trusted", SnapshotBugs.OldList::new),
+    CUTS_BEFORE_ALL_HOLD(
+            "H30: a snapshot point is set before all volumes hold writes",
+            SnapshotBugs.NotAllHold::new),
     CUTS_AFTER_LETTING_GO("H30: a snapshot point is set after an abort", SnapshotBugs.LateCut::new),
     SNAPSHOT_NOT_SYNCED("a snapshot is reported before it is durable", SnapshotBugs.NotSynced::new),
-    TRIM_FORGETS_VERSIONS("a trim discards the versions that snapshots need", SnapshotBugs.TrimForgets::new),
-    CHANGES_BEGIN_LATE("the first change after a snapshot is not listed", SnapshotBugs.SinceTheNext::new),
+    TRIM_FORGETS_VERSIONS(
+            "a trim discards the versions that snapshots need", SnapshotBugs.TrimForgets::new),
+    CHANGES_BEGIN_LATE(
+            "the first change after a snapshot is not listed", SnapshotBugs.SinceTheNext::new),
     CHANGES_OF_CLONE_FORGOTTEN("H28: a clone's own blocks are not listed", CloneBugs.NoList::new),
-    ORIGIN_LEFT_EARLY("H29: a clone leaves its origin before the copy ends", CloneBugs.LeftEarly::new),
+    ORIGIN_LEFT_EARLY(
+            "H29: a clone leaves its origin before the copy ends", CloneBugs.LeftEarly::new),
     GENERATION_IGNORED(
             "H34: an image from before a start is trusted", RollbackBugs.NoGeneration::new),
     FLUSHED_POSITION_IGNORED(
-            "H33: a mirror that lacks flushes is trusted",
-            RollbackBugs.NoFlushedPosition::new),
+            "H33: a mirror that lacks flushes is trusted", RollbackBugs.NoFlushedPosition::new),
     CLONE_ADMITTED("H36: a cloned machine replaces a live server", RollbackBugs.AnyAddress::new),
     REPLACED_PROCESS_RETURNS(
             "H36: a replaced process registers again", RollbackBugs.AnyGeneration::new),
-    LEASE_NOT_RELEASED("H13: the lease of a used epoch is not released", LeaseBugs.NotReleased::new),
+    LEASE_NOT_RELEASED(
+            "H13: the lease of a used epoch is not released", LeaseBugs.NotReleased::new),
     CLIENTS_KEPT_AFTER_HANDOVER("attachments outlive their epoch", LeaseBugs.ClientsKept::new),
-    HOLDER_NOT_SOUGHT("a server does not forward to the lease holder", LeaseBugs.HolderUnknown::new),
+    HOLDER_NOT_SOUGHT(
+            "a server does not forward to the lease holder", LeaseBugs.HolderUnknown::new),
     BROKEN_LINK_UNTOLD("sessions continue over a new link", LeaseBugs.BreakUntold::new);
 
     private final String rule;

@@ -137,7 +137,9 @@ final class Server {
         if (process.isEmpty() && !keptDown) {
             processes++;
             world.trace().add(id.name(), "starts process " + processes);
-            ServerProcess begun = new ServerProcess(this, world.injector().nonce(this, number * 1_000L + processes));
+            ServerProcess begun =
+                    new ServerProcess(
+                            this, world.injector().nonce(this, number * 1_000L + processes));
             process = Optional.of(begun);
             begun.begin();
         }

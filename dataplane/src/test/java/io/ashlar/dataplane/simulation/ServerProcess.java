@@ -184,9 +184,7 @@ final class ServerProcess {
         frontEnd.leases().unsettled().forEach(this::followPlan);
         eachListed(new Query.ListReplanned(server.id()), this::followPlan);
         eachListed(new Query.ListNeglected(server.id()), id -> frontEnd.leases().host(id).care());
-        after(
-                world.rng().between(Nanos.millis(700), Nanos.millis(1300)),
-                this::lookAfterVolumes);
+        after(world.rng().between(Nanos.millis(700), Nanos.millis(1300)), this::lookAfterVolumes);
     }
 
     private void eachListed(Query query, Consumer<VolumeId> action) {

@@ -35,7 +35,8 @@ final class SimulatedControl implements ControlPlane {
         switch (command) {
             case Command.OriginCopied copied ->
                     ModelOrigin.copied(process.coordinatorEpochs().latest(copied.volume()), answer);
-            case Command.GiveUpSnapshot snapshot -> world.injector().giveUp(snapshot, retriedCommand);
+            case Command.GiveUpSnapshot snapshot ->
+                    world.injector().giveUp(snapshot, retriedCommand);
             case Command.ReleaseLease _ -> world.injector().release(retriedCommand, answer);
             default -> retriedCommand.begin();
         }
@@ -73,7 +74,9 @@ final class SimulatedControl implements ControlPlane {
                         });
         world.injector()
                 .propose(
-                        process.coordinatorEpochs().latest(world.row(change.extent()).volume()), change, retriedCommand);
+                        process.coordinatorEpochs().latest(world.row(change.extent()).volume()),
+                        change,
+                        retriedCommand);
     }
 
     @Override
@@ -84,7 +87,10 @@ final class SimulatedControl implements ControlPlane {
 
     /** Asks until all are as far, or never will be. */
     private void advanced(
-            CoordinatorEpoch from, Command.AdvanceSnapshot step, Answer last, Consumer<Answer> answer) {
+            CoordinatorEpoch from,
+            Command.AdvanceSnapshot step,
+            Answer last,
+            Consumer<Answer> answer) {
         if (from.over()
                 || !(last instanceof Answer.Snapshots(List<SnapshotRow> group))
                 || group.isEmpty()) {

@@ -29,7 +29,8 @@ final class SnapshotClient implements SnapshotReader.Port, Link.Owner {
         this.world = process.server().world();
         this.volume = volume;
         this.reader =
-                new SnapshotReader(view, snapshot, process.server().id(), snapshot.id().value(), this);
+                new SnapshotReader(
+                        view, snapshot, process.server().id(), snapshot.id().value(), this);
         tick();
     }
 

@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param rotten whether its bytes no longer match their checksum
  * @param older what it held before, as long as there were snapshots; null at the end
  */
-record StoredBlock(long seq, byte kind, Payload payload, int index, boolean rotten, @Nullable StoredBlock older) {
+record StoredBlock(
+        long seq,
+        byte kind,
+        Payload payload,
+        int index,
+        boolean rotten,
+        @Nullable StoredBlock older) {
 
     private static final Payload EMPTY = Payload.zeros(0);
 

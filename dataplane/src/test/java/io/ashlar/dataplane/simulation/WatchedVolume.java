@@ -40,7 +40,11 @@ final class WatchedVolume implements AttachedVolume {
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
         int first = coordinatorEpoch.volume().unit(offset);
         Op.Write op = new Op.Write(first, data.length / Content.UNIT, Content.stamp(data, 0), fua);
-        volume.write(offset, data, fua, watched(reply, () -> world().watch().executed(coordinatorEpoch, op)));
+        volume.write(
+                offset,
+                data,
+                fua,
+                watched(reply, () -> world().watch().executed(coordinatorEpoch, op)));
     }
 
     @Override
@@ -88,7 +92,8 @@ final class WatchedVolume implements AttachedVolume {
     private void answers() {
         world().watch().served(coordinatorEpoch);
         if (coordinatorEpoch.over()) {
-            throw new Violation("P2 fencing", coordinatorEpoch + " answered after it had stepped down");
+            throw new Violation(
+                    "P2 fencing", coordinatorEpoch + " answered after it had stepped down");
         }
     }
 
