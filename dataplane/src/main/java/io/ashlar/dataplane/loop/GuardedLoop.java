@@ -32,7 +32,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /** Tasks keep sockets waiting no longer. Netty's own 1 s lets a busy server look frozen. */
-    private static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long RELIEVED = -1;
 

@@ -7,6 +7,7 @@ import io.netty.channel.IoEventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
@@ -18,9 +19,11 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The kinds of event loops. Linux' own is preferred: waking a loop of the JDK's selector from
@@ -61,16 +64,36 @@ public enum Transport {
 
     /** New loops, to be shut down by the caller. */
     public EventLoopGroup loops(int count) {
-        IoHandlerFactory handlers =
-                switch (this) {
-                    case EPOLL -> EpollIoHandler.newFactory();
-                    case NIO -> NioIoHandler.newFactory();
-                };
-        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory("loop"), handlers) {
+        return new MultiThreadIoEventLoopGroup(
+                count, new DefaultThreadFactory("loop"), handlers()) {
             @Override
             protected IoEventLoop newChild(Executor threads, IoHandlerFactory io, Object... none) {
                 return new GuardedLoop(this, threads, io);
             }
+        };
+    }
+
+    /** Creates loops that never lend their threads. The caller must shut them down. */
+    public EventLoopGroup plainLoops(int count) {
+        return new MultiThreadIoEventLoopGroup(
+                count, new DefaultThreadFactory("loop"), handlers()) {
+            @Override
+            protected IoEventLoop newChild(Executor threads, IoHandlerFactory io, Object... none) {
+                return new SingleThreadIoEventLoop(
+                        this,
+                        threads,
+                        io,
+                        Integer.MAX_VALUE,
+                        RejectedExecutionHandlers.reject(),
+                        TimeUnit.NANOSECONDS.toMillis(GuardedLoop.TASKS_NANOS));
+            }
+        };
+    }
+
+    private IoHandlerFactory handlers() {
+        return switch (this) {
+            case EPOLL -> EpollIoHandler.newFactory();
+            case NIO -> NioIoHandler.newFactory();
         };
     }
 

@@ -42,7 +42,7 @@ public final class PeerListener implements AutoCloseable {
             IntFunction<EventLoop> home,
             LinkHandler<FromPeer, ToPeer> handler) {
         this.endpoint = endpoint;
-        this.acceptor = Transport.of(loops).loops(1);
+        this.acceptor = Transport.of(loops).plainLoops(1);
         this.home = shard -> shard == PeerTarget.PROBE ? acceptor.next() : home.apply(shard);
         this.handler = handler;
         ChannelFuture bound =

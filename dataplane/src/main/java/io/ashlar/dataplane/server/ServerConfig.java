@@ -31,6 +31,7 @@ import java.util.function.Supplier;
  * @param mapBytes memory outside the heap for the maps of each device, at least 1 MiB
  * @param advertised what others are told instead of where it listens
  * @param directWrites whether devices may write large batches with direct I/O
+ * @param inlineIo whether event loops may do small device writes on their own threads
  */
 public record ServerConfig(
         ServerId server,
@@ -49,7 +50,8 @@ public record ServerConfig(
         Security security,
         long mapBytes,
         Advertised advertised,
-        boolean directWrites) {
+        boolean directWrites,
+        boolean inlineIo) {
 
     /** 512 MiB/s. */
     public static final long DEFAULT_RESYNC = 512L << 20;
@@ -59,7 +61,7 @@ public record ServerConfig(
      */
     public static final long DEFAULT_MAP = 1L << 30;
 
-    /** Creates a configuration with direct writes enabled. */
+    /** Creates a configuration with direct writes and inline I/O enabled. */
     public ServerConfig(
             ServerId server,
             String zone,
@@ -94,6 +96,7 @@ public record ServerConfig(
                 security,
                 mapBytes,
                 advertised,
+                true,
                 true);
     }
 

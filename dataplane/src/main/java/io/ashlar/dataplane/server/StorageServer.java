@@ -94,7 +94,10 @@ public final class StorageServer implements AutoCloseable {
         long nonce = new SecureRandom().nextLong();
         Holder self = new Holder(config.server(), nonce);
 
-        EventLoopGroup loops = Transport.best().loops(config.shards());
+        EventLoopGroup loops =
+                config.inlineIo()
+                        ? Transport.best().loops(config.shards())
+                        : Transport.best().plainLoops(config.shards());
         parts.push(() -> loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).await());
         // After the loops, so closed before them: their last answers still find a loop.
         OpenDevices devices =

@@ -84,6 +84,7 @@ final class DirectWritesTest {
                 usual.security(),
                 usual.mapBytes(),
                 usual.advertised(),
-                directWrites);
+                directWrites,
+                usual.inlineIo());
     }
 }

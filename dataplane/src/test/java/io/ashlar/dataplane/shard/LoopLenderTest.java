@@ -7,8 +7,12 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.loop.Transport;
 import io.ashlar.dataplane.message.MirrorRequest;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** When a loop has the time to wait for a sync. */
@@ -39,6 +43,21 @@ final class LoopLenderTest {
         lender.saw(new MirrorRequest.Read(1, BLOCK));
 
         assertFalse(lender.hasTime());
+    }
+
+    @Test
+    void onlyAGuardedLoopLendsItsThread() throws Exception {
+        assertTrue(lends(Transport.best().loops(1)));
+        assertFalse(lends(Transport.best().plainLoops(1)));
+    }
+
+    private static boolean lends(EventLoopGroup loops) throws Exception {
+        try {
+            EventLoop loop = loops.next();
+            return loop.submit(() -> new LoopLender(loop).lend(() -> {})).get();
+        } finally {
+            loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
+        }
     }
 
     @Test

@@ -167,6 +167,13 @@ final class ServerCommand implements Runnable {
     private OnOff directWrites = OnOff.ON;
 
     @Option(
+            names = "--inline-io",
+            paramLabel = "on|off",
+            description =
+                    "Lets event loops do small disk writes themselves, for lower latency (on).")
+    private OnOff inlineIo = OnOff.ON;
+
+    @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
             description = "Where Prometheus may read the metrics (nowhere).")
@@ -224,7 +231,8 @@ final class ServerCommand implements Runnable {
                     security(),
                     mapMemory.bytes(),
                     new ServerConfig.Advertised(advertisePeer, advertiseNbd),
-                    directWrites == OnOff.ON);
+                    directWrites == OnOff.ON,
+                    inlineIo == OnOff.ON);
         } catch (IllegalArgumentException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

@@ -70,6 +70,16 @@ class OptionsFileTest {
     }
 
     @Test
+    void inlineIoIsOnOrOff() throws IOException {
+        String server = "name = s1\ndir = /data\ninline-io = ";
+        assertEquals(
+                0,
+                run("config", "check", file("server.conf", server + "off").toString()),
+                out::toString);
+        assertEquals(1, run("config", "check", file("server.conf", server + "maybe").toString()));
+    }
+
+    @Test
     void optionsOfTheCommandLineWinOverThoseOfTheFile() throws IOException {
         String path = file("server.conf", SERVER).toString();
 

@@ -1,0 +1,65 @@
+package io.ashlar.dataplane.server;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that the inline I/O switch takes effect: only a loop with a guard lends its thread. */
+@Timeout(120)
+final class InlineIoTest {
+    @TempDir private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"true, 3", "false, 0"})
+    void serversHaveGuardedLoopsOnlyWhenEnabled(boolean enabled, int expected) throws Exception {
+        Set<Thread> before = guards();
+        try (TestCluster cluster = new TestCluster(directory, usual -> with(usual, enabled))) {
+            cluster.createVolume("db", 1 << 20);
+            byte[] data = new byte[4096];
+            new Random(1).nextBytes(data);
+            try (NbdClient client = cluster.connect("server-1", "db")) {
+                client.write(0, data);
+                assertArrayEquals(data, client.read(0, data.length));
+            }
+            Set<Thread> started = guards();
+            started.removeAll(before);
+            assertEquals(expected, started.size(), started::toString);
+        }
+    }
+
+    private static Set<Thread> guards() {
+        Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
+        threads.removeIf(thread -> !thread.getName().matches("loop-.*-guard"));
+        return threads;
+    }
+
+    private static ServerConfig with(ServerConfig usual, boolean inlineIo) {
+        return new ServerConfig(
+                usual.server(),
+                usual.zone(),
+                usual.directory(),
+                usual.devices(),
+                usual.metadata(),
+                usual.peer(),
+                usual.nbd(),
+                usual.nbdAlso(),
+                usual.nbdSocket(),
+                usual.shards(),
+                usual.timing(),
+                usual.resyncBytesPerSecond(),
+                usual.scrub(),
+                usual.security(),
+                usual.mapBytes(),
+                usual.advertised(),
+                usual.directWrites(),
+                inlineIo);
+    }
+}
