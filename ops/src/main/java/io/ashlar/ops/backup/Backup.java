@@ -5,21 +5,24 @@ import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Objects;
 
 /**
- * The root of a backup, written last: what has none does not count.
+ * The description of a backup. It is stored in the backup's root, which is written last: without a
+ * root there is no backup.
  *
- * @param format of all that it names
- * @param cluster of which the volume was; empty if the backup does not say
- * @param volume its name then
- * @param volumeId tells it from others of the cluster that had or will have its name
+ * @param format the format version of the root, maps and packs
+ * @param cluster the id of the volume's cluster; empty if the root does not record it
+ * @param volume the volume's name at the time of the backup
+ * @param volumeId distinguishes the volume from others in the cluster that had or will have its
+ *     name
  * @param name unique among the volume's backups
- * @param snapshotId of the snapshot that was saved; later ones have higher ids
- * @param atMillis when that was taken, in ms since 1970
- * @param size of the volume, in bytes
- * @param data bytes that are not zeros
- * @param sent bytes that were written to the store for it
- * @param mark tells the next backup what changed
- * @param encrypted whether the volume was: what it is restored to has to be, too
- * @param map where its {@link BackupMap} lies
+ * @param snapshotId the id of the saved snapshot; later snapshots have higher ids
+ * @param atMillis the time of the snapshot, in ms since 1970
+ * @param size the volume's size in bytes
+ * @param data the number of bytes in allocated blocks
+ * @param sent the number of bytes that this backup wrote to the store
+ * @param mark the snapshot's position, from which the next backup computes the changes
+ * @param encrypted whether the volume was encrypted; the target of a restore must then be
+ *     encrypted, too
+ * @param map the location of its {@link BackupMap}
  */
 public record Backup(
         int format,
@@ -38,16 +41,16 @@ public record Backup(
 
     static final int FORMAT = 1;
 
-    /** Where its root does not name the cluster, that is null. */
+    /** Replaces the null cluster of an old root with the empty string. */
     public Backup {
         cluster = Objects.requireNonNullElse(cluster, "");
     }
 
     /**
-     * Whether a later backup may share what did not change since this one. Each cluster counts ids
-     * and changes from 1, so beyond the same cluster none of them can be compared.
+     * Whether a backup of the given snapshot may be incremental to this one. Every cluster counts
+     * ids and changes from 1, so they can be compared only within one cluster.
      *
-     * @param from the cluster of the snapshot that is saved now
+     * @param from the cluster of the snapshot
      */
     boolean isBaseOf(ClusterId from, SnapshotRow snapshot) {
         return cluster.equals(from.toString())
@@ -55,7 +58,7 @@ public record Backup(
                 && snapshotId <= snapshot.id().value();
     }
 
-    /** The same backup, with its map elsewhere. */
+    /** The same backup with another map location. */
     Backup at(Place place) {
         return new Backup(
                 format,

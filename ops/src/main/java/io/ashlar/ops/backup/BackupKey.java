@@ -13,7 +13,7 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** What encrypts a store. Every pack has a key of its own, derived from this (HKDF-SHA256). */
+/** The master secret of an encrypted store. Each pack's key is derived from it with HKDF-SHA256. */
 public final class BackupKey {
 
     private static final int LEAST_BYTES = 32;
@@ -33,10 +33,11 @@ public final class BackupKey {
     }
 
     /**
-     * Reads a key: a line of at least 32 characters, as {@code openssl rand -base64 32} prints. Of
-     * a file with several lines only the first counts, because earlier releases made stores so.
+     * Reads a key file: one line of at least 32 characters, as {@code openssl rand -base64 32}
+     * prints. If the file has several lines, only the first is used, for compatibility with stores
+     * of earlier releases.
      *
-     * @throws StorageException {@code INVALID} if there is none
+     * @throws StorageException {@code INVALID} if the file holds no key
      */
     public static BackupKey read(Path path) {
         KeyFile file = KeyFile.read(path);
@@ -55,17 +56,17 @@ public final class BackupKey {
         return new BackupKey(secret, Optional.of(file));
     }
 
-    /** What is wrong with the key's file, although the key can be used to read backups. */
+    /** Problems of the key file that do not prevent reading backups. */
     public List<String> warnings() {
         return file.map(KeyFile::warnings).orElse(List.of());
     }
 
-    /** A store is changed only with a key that other users cannot know. */
+    /** Fails if other users can know the key. Commands that change a store call it. */
     void requireSecret() {
         file.ifPresent(KeyFile::requireSecret);
     }
 
-    /** A new store begins only with a file that is used as a whole. */
+    /** Fails if the key file has several lines. It is called before a new store is created. */
     void requireOneLine() {
         file.ifPresent(KeyFile::requireOneLine);
     }
@@ -83,7 +84,7 @@ public final class BackupKey {
         return HexFormat.of().formatHex(derived, 0, CHECK_BYTES);
     }
 
-    /** A key for one purpose. */
+    /** Derives a key for one purpose. */
     SecretKey derive(byte[] salt, String purpose) {
         try {
             return KDF.getInstance("HKDF-SHA256")

@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Where the maps of a backup's parts lie. Parts that did not change are shared with earlier
- * backups. Mutable; one thread.
+ * The top level of a backup's block map: the location of the {@link Leaf} of each 128 MiB part of
+ * the volume. Unchanged leaves are shared with earlier backups. Mutable; used by one thread.
  */
 final class BackupMap {
 
     /**
-     * The map of one part.
+     * The entry of one part.
      *
-     * @param place of a {@link Leaf}
-     * @param data the packs that it names
-     * @param blocks with data
+     * @param place the location of its {@link Leaf}
+     * @param data the data packs that the leaf refers to
+     * @param blocks the number of blocks with data
      */
     record Part(Place place, List<String> data, int blocks) {
         boolean uses(Set<String> packs) {
@@ -55,7 +55,7 @@ final class BackupMap {
         repaired = true;
     }
 
-    /** By the part's number: it begins at that many times {@link Leaf#BLOCKS}. */
+    /** The parts by number. Part N begins at block N times {@link Leaf#BLOCKS}. */
     NavigableMap<Integer, Part> parts() {
         return parts;
     }
@@ -92,7 +92,7 @@ final class BackupMap {
         return parts.values().stream().mapToLong(Part::blocks).sum();
     }
 
-    /** All that it names. */
+    /** All packs that the map refers to, with leaves or with data. */
     Set<String> packs() {
         Set<String> packs = new HashSet<>();
         for (Part part : parts.values()) {

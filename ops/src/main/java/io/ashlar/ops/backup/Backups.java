@@ -24,17 +24,17 @@ import java.util.stream.Collectors;
 public final class Backups implements AutoCloseable {
 
     /**
-     * What a check found.
+     * The result of verifying one backup.
      *
-     * @param damage empty if the backup can be restored
+     * @param damage the findings; empty if the backup can be restored
      */
     public record Checked(Backup backup, List<String> damage) {}
 
     /**
-     * What a pruning did.
+     * The result of a pruning.
      *
-     * @param deleted the names of backups
-     * @param bytes that came back
+     * @param deleted the names of the deleted backups
+     * @param bytes the space that was freed
      */
     public record Pruned(List<String> deleted, long bytes) {}
 
@@ -46,7 +46,7 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /** What a store has; the backups of each volume together, the oldest first. */
+    /** The contents of a store. The backups of each volume are together, the oldest first. */
     public record Listing(List<Backup> backups, List<Unreadable> unreadable) {}
 
     /** Bytes that a restore could not read, and left as zeros. */
@@ -158,7 +158,7 @@ public final class Backups implements AutoCloseable {
                 all.stream().flatMap(roots -> roots.unreadable().stream()).toList());
     }
 
-    /** One of a volume, or its newest. */
+    /** Returns a volume's backup with this name, or its newest backup. */
     public Backup find(String volume, Optional<String> name) {
         return new BackupReader(store(volume)).find(name);
     }
@@ -225,9 +225,10 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Writes a backup to a volume, which is as large or larger; what it has beyond becomes zeros.
+     * Writes a backup to a volume of at least its size. Bytes beyond the backup's size become
+     * zeros.
      *
-     * @param zeroed whether nothing was ever written to the volume
+     * @param zeroed whether the volume has never been written
      */
     public void restore(Backup backup, BulkClient volume, boolean zeroed, DoubleConsumer progress) {
         if (!zeroed) {
@@ -265,7 +266,7 @@ public final class Backups implements AutoCloseable {
                 .toList();
     }
 
-    /** Keeps the newest so many backups of each volume that has had this name. */
+    /** Keeps the newest {@code keep} backups of each volume that has had this name. */
     public Pruned prune(String volume, int keep) {
         return prune(volume, new Retention(keep, 0, 0, 0, 0), Optional.empty(), false);
     }
@@ -285,7 +286,7 @@ public final class Backups implements AutoCloseable {
                 .prune(retention, roots -> roots.ofCluster(cluster, store::warn), dryRun);
     }
 
-    /** The same for the backups of the very volume of which {@code made} is one. */
+    /** Prunes only the backups with the same cluster and volume id as {@code made}. */
     public Pruned pruneAfter(Backup made, Retention retention) {
         return new Pruning(storeToChange(made.volume()))
                 .prune(retention, roots -> roots.of(Root.identity(made)), false);

@@ -2,7 +2,7 @@ package io.ashlar.ops.backup;
 
 import java.nio.charset.StandardCharsets;
 
-/** Reads what {@link BytesOut} wrote. */
+/** Decodes the numbers and strings that {@link BytesOut} encodes. */
 final class BytesIn {
 
     private final byte[] bytes;

@@ -3,12 +3,12 @@ package io.ashlar.ops.backup;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Numbers and texts as maps store them: seven bits a byte, the lowest first. */
+/** Encodes numbers as unsigned LEB128 varints, and strings as a length followed by UTF-8. */
 final class BytesOut {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /** At least 0. */
+    /** Writes a number, which must not be negative. */
     void number(int value) {
         int left = value;
         while (left >= 0x80) {

@@ -28,8 +28,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Objects as files. A file gets its name once it is on stable storage: 1. written and synced under
- * another name; 2. renamed; 3. the directory is synced.
+ * An object store in a directory, with one file for each object. A write is atomic and durable: 1.
+ * the file is written and synced under a temporary name; 2. it is renamed; 3. the directory is
+ * synced.
  */
 final class DirectoryStore implements ObjectStore {
 
@@ -44,16 +45,19 @@ final class DirectoryStore implements ObjectStore {
     private final Path root;
 
     /**
-     * Of a directory that is there: a disk that is not mounted is no empty store.
+     * Opens an existing directory. It is not created, because a disk that is not mounted must not
+     * look like an empty store.
      *
-     * @throws StorageException {@code NOT_FOUND} if there is none
+     * @throws StorageException {@code NOT_FOUND} if the directory does not exist
      */
     DirectoryStore(Path root) {
         this.root = root;
         if (!Files.isDirectory(root)) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    "there is no directory " + root + ": is its disk mounted? Else make it first");
+                    "there is no directory "
+                            + root
+                            + ": is its disk mounted? Otherwise, create it first");
         }
     }
 
@@ -144,7 +148,9 @@ final class DirectoryStore implements ObjectStore {
         DurableFile.syncNames(parent(directory));
     }
 
-    /** Makes a file; none stays if that fails, for example because the disk is full. */
+    /**
+     * Creates and syncs a file, and removes it if that fails, for example because the disk is full.
+     */
     private static void writeDurably(Path file, byte[] bytes) throws IOException {
         try (FileChannel out =
                 FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

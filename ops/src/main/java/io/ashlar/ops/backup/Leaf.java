@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The map of a part of a volume: which blocks have data, and where it lies. All others are zeros.
- * Mutable; one thread.
+ * The block map of one 128 MiB part of a volume: the chunk that holds each allocated block. All
+ * other blocks are zeros. Mutable; used by one thread.
  */
 final class Leaf {
 
@@ -22,9 +22,9 @@ final class Leaf {
     static final long BYTES = (long) BLOCKS * Blocks.SIZE;
 
     /**
-     * Neighbouring blocks whose data are neighbours in a chunk.
+     * A run of blocks that are consecutive both in the volume and in a chunk.
      *
-     * @param index of the first block in the chunk
+     * @param index the position of the first block in the chunk
      */
     record Piece(int count, Place chunk, int index) {
 
@@ -37,10 +37,10 @@ final class Leaf {
         }
     }
 
-    /** By the first block, counted from the start of the part. */
+    /** The pieces by their first block, counted from the start of the part. */
     private final TreeMap<Integer, Piece> pieces = new TreeMap<>();
 
-    /** Blocks have data now, or zeros. */
+    /** Unmaps a range of blocks. */
     void clear(int first, int count) {
         int end = first + count;
         cut(first);
@@ -48,7 +48,7 @@ final class Leaf {
         pieces.subMap(first, end).clear();
     }
 
-    /** The blocks of a chunk, from {@code index} on, are those from {@code first} on. */
+    /** Maps the blocks from {@code first} on to a piece of a chunk. */
     void put(int first, Piece piece) {
         clear(first, piece.count);
         pieces.put(first, piece);
@@ -97,7 +97,7 @@ final class Leaf {
         return pieces.values().stream().mapToLong(Piece::count).sum();
     }
 
-    /** The packs with its data. */
+    /** The data packs that this leaf refers to. */
     Set<String> packs() {
         Set<String> packs = new TreeSet<>();
         pieces.values().forEach(piece -> packs.add(piece.chunk.pack()));
@@ -136,7 +136,7 @@ final class Leaf {
         return leaf;
     }
 
-    /** Which blocks each chunk gives. */
+    /** The pieces, grouped by their chunk. */
     Map<Place, List<Map.Entry<Integer, Piece>>> byChunk() {
         Map<Place, List<Map.Entry<Integer, Piece>>> chunks = new LinkedHashMap<>();
         for (Map.Entry<Integer, Piece> entry : pieces.entrySet()) {

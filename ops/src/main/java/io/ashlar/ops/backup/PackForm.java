@@ -16,9 +16,9 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * The bytes of packs: a header, then frames. A frame is compressed, then encrypted or followed by a
- * checksum. Its nonce is its place in the pack, whose name is authenticated too: no frame can stand
- * for another.
+ * The encoding of packs: a header, then frames. A frame is compressed, and then either encrypted or
+ * followed by a checksum. The nonce is the frame's offset and the pack's name is authenticated, so
+ * an encrypted frame cannot be substituted for another.
  */
 final class PackForm {
 
@@ -40,7 +40,7 @@ final class PackForm {
         this.key = key;
     }
 
-    /** Begins a pack. */
+    /** Returns the header of a new pack, with a random salt. */
     byte[] header() {
         byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
@@ -71,13 +71,16 @@ final class PackForm {
         return object.length >= Long.BYTES && ByteBuffer.wrap(object).getLong() == MAGIC;
     }
 
-    /** Compresses a frame. This takes longer than {@link #seal}, and needs no place in a pack. */
+    /**
+     * Compresses a frame. This is the slow step; unlike {@link #seal} it needs no offset, so it can
+     * run on any thread.
+     */
     byte[] compress(byte[] raw) {
         byte[] small = compression.compress(raw);
         return ByteBuffer.allocate(4 + small.length).putInt(raw.length).put(small).array();
     }
 
-    /** A compressed frame as it is stored at its place. */
+    /** Encrypts a compressed frame for its offset in a pack, or adds its checksum. */
     byte[] seal(byte[] header, String pack, int offset, byte[] compressed) {
         if (key.isEmpty()) {
             return ByteBuffer.allocate(compressed.length + CHECKSUM_BYTES)
@@ -93,7 +96,7 @@ final class PackForm {
     }
 
     /**
-     * What was put into a frame.
+     * Verifies, decrypts and decompresses a frame.
      *
      * @throws StorageException {@code CORRUPT} if it is damaged
      */

@@ -16,7 +16,7 @@ final class PackWriter {
     private String name = "";
     private int length;
 
-    /** {@code prefix} begins the names of its packs, and of no others. */
+    /** The names of this writer's packs, and of no others, begin with {@code prefix}. */
     PackWriter(VolumeStore store, String prefix, Ahead<Integer> uploads) {
         this.store = store;
         this.prefix = prefix;

@@ -1,4 +1,4 @@
 package io.ashlar.ops.backup;
 
-/** Where something lies in a pack. */
+/** The location of a frame: its pack, offset and length. */
 record Place(String pack, int offset, int length) {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Places by number, with the name of each pack only once. */
+/** Numbers the chunk locations of a leaf, so that each pack's name is stored only once. */
 final class PlaceTable {
 
     private final Map<Place, Integer> places = new LinkedHashMap<>();

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves live blocks out of packs that are more than half dead: first the blocks, then the maps that
- * name them. The caller replaces the backups' roots. One thread, which reads on many.
+ * Moves live blocks out of packs that are more than half dead, and then rewrites the maps that
+ * refer to them. The caller replaces the backups' roots. One thread calls it; reads run
+ * concurrently.
  */
 final class Repacking {
     private static final int IN_FLIGHT = 32;
@@ -37,8 +38,8 @@ final class Repacking {
     }
 
     /**
-     * Whether more than half of what is stored is probably dead: about the data of the first backup
-     * is needed, and what was sent for the later ones. This reads no map.
+     * Estimates, without reading a map, whether more than half of the stored bytes are dead. The
+     * live bytes are about the data of the oldest backup plus what was sent for the later ones.
      */
     static boolean pays(List<Backup> backups, long stored) {
         long later = backups.stream().skip(1).mapToLong(Backup::sent).sum();

@@ -4,7 +4,7 @@ import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.ops.attach.BulkClient;
 import java.util.Arrays;
 
-/** Gives a volume back what an earlier snapshot shows, where it has changed since. */
+/** Reverts a volume to a snapshot by writing back the blocks that have changed since. */
 public final class Reversion {
 
     private static final int PIECE_BYTES = 1 << 20;
@@ -19,11 +19,12 @@ public final class Reversion {
     }
 
     /**
-     * Writes back and flushes.
+     * Writes the changed blocks back, and flushes.
      *
-     * @param now the volume as it is; nobody else writes to it
-     * @param before the earlier snapshot, of the same volume
-     * @return how many bytes had changed
+     * @param now a snapshot of the volume's current content; no other client may write to the
+     *     volume
+     * @param before the earlier snapshot of the same volume
+     * @return the number of bytes that had changed
      */
     public static long run(SnapshotSource now, SnapshotSource before, BulkClient volume) {
         long[] bytes = {0};
@@ -46,7 +47,9 @@ public final class Reversion {
         return bytes[0];
     }
 
-    /** The volume may have grown since: what is new is zeros again. */
+    /**
+     * Reverts one range. If the volume has grown since the snapshot, the added range becomes zeros.
+     */
     private int piece(long at, int length) {
         int shown = Math.clamp(then.bytes() - at, 0, length);
         byte[] data = shown == 0 ? new byte[0] : then.read(at, shown);

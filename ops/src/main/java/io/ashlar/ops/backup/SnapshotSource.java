@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A snapshot, and what changed in it since an earlier one. That is told by maps: only {@link #open}
- * reads data. Any server serves it.
+ * Reads a snapshot through NBD from any server. Allocated and changed ranges come from block status
+ * queries; only {@link #open} reads data.
  */
 public final class SnapshotSource {
 
     /**
-     * Bytes that changed; all that do not belong to such a run are as they were.
+     * A range of bytes that has changed.
      *
-     * @param data whether there is anything but zeros
+     * @param data false if the range now reads as zeros
      */
     public record Changed(long offset, long length, boolean data) {
 
@@ -31,7 +31,7 @@ public final class SnapshotSource {
         }
     }
 
-    /** Asked for at once. */
+    /** The range of one block status query. */
     private static final int WINDOW_BYTES = 1 << 30;
 
     private static final int WINDOWS = 8;
@@ -39,10 +39,10 @@ public final class SnapshotSource {
     private static final String ALLOCATION = "base:allocation";
     private static final String SINCE = "x-ashlar:since:";
 
-    /** In both: reads as zeros. */
+    /** The block status flag for a range that reads as zeros, in both metadata contexts. */
     private static final int ZERO = 2;
 
-    /** In {@code x-ashlar:since:}. */
+    /** The block status flag for a changed range, in the context {@code x-ashlar:since:}. */
     private static final int CHANGED = 1;
 
     private final VolumeView view;
@@ -50,9 +50,9 @@ public final class SnapshotSource {
     private final BulkExport export;
 
     /**
-     * Of a snapshot that is taken.
+     * Creates a source for a completed snapshot.
      *
-     * @param export by which it is read
+     * @param export the snapshot's NBD export
      */
     public SnapshotSource(VolumeView view, SnapshotRow snapshot, BulkExport export) {
         this.view = view;
@@ -60,12 +60,12 @@ public final class SnapshotSource {
         this.export = export;
     }
 
-    /** What the tables say of its volume. */
+    /** The snapshot's volume, as the mapping tables describe it. */
     public VolumeView volume() {
         return view;
     }
 
-    /** Its own row. */
+    /** The snapshot's row in the mapping tables. */
     public SnapshotRow snapshot() {
         return snapshot;
     }
@@ -93,12 +93,12 @@ public final class SnapshotSource {
         }
     }
 
-    /** To read its bytes. */
+    /** Connects a client that reads the snapshot's data. */
     BulkClient open() {
         return BulkClient.attach(export, List.of());
     }
 
-    /** What has data, in order; all else is zeros. */
+    /** Reports the allocated ranges in order. All other bytes are zeros. */
     void data(long from, long end, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         survey(
@@ -113,7 +113,7 @@ public final class SnapshotSource {
         joined.end();
     }
 
-    /** What changed since an earlier snapshot, in order. */
+    /** Reports, in order, the ranges that have changed since an earlier snapshot. */
     public void changes(SnapshotMark since, Consumer<Changed> use) {
         Joined joined = new Joined(use);
         long extentBytes = view.volume().extentBytes();
@@ -186,7 +186,9 @@ public final class SnapshotSource {
         }
     }
 
-    /** Asks for all of a window; what is returned shows it to the visitor. */
+    /**
+     * Queries the block status of a window, and returns an action that passes it to the visitor.
+     */
     private static Runnable window(BulkClient client, long from, long end, Visitor visitor) {
         List<BulkClient.Run> runs = new ArrayList<>();
         long asked = from;
@@ -205,7 +207,7 @@ public final class SnapshotSource {
         };
     }
 
-    /** Makes one run of neighbours of the same kind. */
+    /** Merges adjacent ranges of the same kind. */
     private static final class Joined {
 
         private final Consumer<Changed> use;
