@@ -16,9 +16,6 @@ final class ByteStreams {
     /** For a server's heartbeats: {@link StreamedReads}. */
     static final MethodDescriptor<ByteString, ByteString> READ = method("Read");
 
-    /** For a leader's heartbeats at rest: {@link StreamedHeartbeats}. */
-    static final MethodDescriptor<ByteString, ByteString> APPEND = method("Append");
-
     /** A window that is stated is not measured, with pings. */
     private static final int WINDOW_BYTES = 1 << 20;
 

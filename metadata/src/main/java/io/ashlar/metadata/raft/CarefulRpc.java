@@ -1,12 +1,8 @@
 package io.ashlar.metadata.raft;
 
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
-import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
@@ -14,8 +10,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.util.MemoizedSupplier;
 
 /**
  * Ratis' gRPC with {@link CarefulSender}s and {@link SyncedAnswers}. Ratis makes one by the name of
@@ -33,10 +27,6 @@ public final class CarefulRpc implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        Optional<GrpcTlsConfig> files =
-                Optional.ofNullable(parameters).map(GrpcConfigKeys.TLS::conf);
-        Supplier<Optional<SslContext>> tls =
-                MemoizedSupplier.valueOf(() -> files.map(GrpcUtil::buildSslContextForClient));
         Optional<ElectionGuard> guard = ElectionGuard.in(parameters);
         return new GrpcFactory(parameters) {
             @Override
@@ -46,9 +36,6 @@ public final class CarefulRpc implements RpcType {
                         server,
                         leader,
                         follower,
-                        Calm.BEFORE_REST,
-                        tls,
-                        FollowerPulses.in(parameters),
                         guard.map(ElectionGuard::lease).orElseGet(ReadLease::new));
             }
 

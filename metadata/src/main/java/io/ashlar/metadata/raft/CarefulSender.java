@@ -1,16 +1,10 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.Reason;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -20,8 +14,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
-import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,32 +23,19 @@ import org.slf4j.LoggerFactory;
  * Ratis says that it has caught up when all who send to new peers say so; a sender that has failed
  * is not asked, and the peer would count with nothing on its disk. So this one stays in its place:
  * it is found to make no progress, the change of the group fails, and the new peer asks again.
- *
- * <p>A follower at rest gets its heartbeats from a {@link Pulse}: to Raft, duplicates of one
- * message. Election timeouts and the leader's lease do not change with that.
  */
 class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(CarefulSender.class);
 
-    /** Between Ratis' own heartbeats beside a pulse: they bring what the pulse does not say. */
-    private static final long OWN_HEARTBEAT_MILLIS = 30_000;
-
-    private final FollowerPace pace;
-    private final Supplier<Optional<SslContext>> tls;
-    private final FollowerPulses pulses;
     private final ReadLease lease;
     private final AtomicLong lostFrom = new AtomicLong(-1);
     private final FollowerReplies replies = new FollowerReplies();
-    private volatile Optional<Pulse> pulse = Optional.empty();
 
     CarefulSender(
             RaftServer.Division server,
             LeaderState leader,
             FollowerInfo follower,
-            Duration calmFor,
-            Supplier<Optional<SslContext>> tls,
-            FollowerPulses pulses,
             ReadLease lease) {
         super(
                 server,
@@ -64,9 +43,6 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
                         leader, (sender, reply) -> ((CarefulSender) sender).received(reply)),
                 follower);
         this.lease = lease;
-        this.pace = new FollowerPace(calmFor, System.nanoTime());
-        this.tls = tls;
-        this.pulses = pulses;
     }
 
     @Override
@@ -120,61 +96,8 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
     @Override
     public long getWaitTimeMs() {
         resendLostEntries();
-        if (!rests()) {
-            endPulse();
-        } else if (pulse.isEmpty()) {
-            pulse = newPulse();
-        }
+
         return super.getWaitTimeMs();
-    }
-
-    @Override
-    public long getHeartbeatWaitTimeMs() {
-        return rests() && pulse.filter(Pulse::beats).isPresent()
-                ? OWN_HEARTBEAT_MILLIS - getFollower().getLastHeartbeatSendTime().elapsedTimeMs()
-                : super.getHeartbeatWaitTimeMs();
-    }
-
-    private boolean rests() {
-        FollowerInfo follower = getFollower();
-        long silent = follower.getLastRpcResponseTime().elapsedTimeMs();
-        long roundTrip = follower.getLastRespondedAppendEntriesSendTime().elapsedTimeMs() - silent;
-        return pace.rests(follower.getNextIndex(), silent, roundTrip, System.nanoTime());
-    }
-
-    private Optional<Pulse> newPulse() {
-        FollowerInfo follower = getFollower();
-        if (hasAppendEntries() || hasPendingDataRequests()) {
-            return Optional.empty();
-        }
-        AppendEntriesRequestProto heartbeat =
-                getLeaderState()
-                        .newAppendEntriesRequestProto(
-                                follower, List.of(), getPrevious(follower.getNextIndex()), 0);
-        String address = follower.getPeer().getAddress();
-        Pulse begun =
-                new Pulse(
-                        address,
-                        tls.get(),
-                        new Pulse.Beat(
-                                ByteStreams.APPEND,
-                                heartbeat.toByteString(),
-                                StreamedHeartbeats.TAKEN),
-                        FollowerPace.RESTING,
-                        new Resting(heartbeat.getLeaderTerm()));
-        pulses.begun(HostPort.parse(address), begun);
-        return Optional.of(begun);
-    }
-
-    private void endPulse() {
-        pulse.ifPresent(Pulse::close);
-        pulse = Optional.empty();
-    }
-
-    @Override
-    public void triggerHeartbeat() {
-        pace.hurry(System.nanoTime());
-        super.triggerHeartbeat();
     }
 
     @Override
@@ -192,8 +115,6 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
                     "{} cannot be brought up to date now, and is no member yet: {}",
                     getFollower().getPeer().getAddress(),
                     Reason.of(e));
-        } finally {
-            endPulse();
         }
     }
 
@@ -206,38 +127,5 @@ class CarefulSender extends GrpcLogAppender implements ReadLease.Follower {
                                         RaftPeerRole.FOLLOWER,
                                         RaftPeerRole.LISTENER))
                 .isPresent();
-    }
-
-    /** Tells Ratis of a pulse's heartbeats what it would note of its own. */
-    private final class Resting implements Pulse.Owner {
-
-        private final long term;
-
-        Resting(long term) {
-            this.term = term;
-        }
-
-        @Override
-        public boolean goesOn() {
-            return isRunning() && !hasAppendEntries() && pace.isCalm(System.nanoTime());
-        }
-
-        @Override
-        public void answered(Timestamp sent) {
-            getFollower().updateLastRespondedAppendEntriesSendTime(sent);
-            getFollower().updateLastRpcResponseTime();
-            replies.accepted(
-                    term, System.nanoTime() - sent.elapsedTime().toLong(TimeUnit.NANOSECONDS));
-            lease.accepted();
-        }
-
-        /** Ratis loses a signal that comes just before the sender's wait, and that wait is long. */
-        @Override
-        public void ended(boolean overdue) {
-            triggerHeartbeat();
-            CompletableFuture.delayedExecutor(
-                            FollowerPace.RESTING.slack().toNanos(), TimeUnit.NANOSECONDS)
-                    .execute(CarefulSender.this::notifyLogAppender);
-        }
     }
 }

@@ -58,7 +58,7 @@ final class FollowerReplies {
     }
 
     /** The follower has accepted a request that was sent at that time. */
-    synchronized void accepted(long term, long sentAt) {
+    private void accepted(long term, long sentAt) {
         if (!acceptedSince(term, sentAt)) {
             newest = Optional.of(new Accepted(term, sentAt));
         }

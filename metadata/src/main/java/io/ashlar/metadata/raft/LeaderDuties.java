@@ -3,7 +3,6 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
-import io.ashlar.common.time.Grid;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Notice;
@@ -55,7 +54,7 @@ import org.slf4j.LoggerFactory;
 /**
  * What a leader does of its own: forms the cluster once, says through the log whose session ended
  * or began again, and plans where mirrors are to be and what schedules ask for. A thread of its own
- * looks at the sessions and at the mirrors, as often as its {@link LookPace} says; on a peer that
+ * looks at the sessions and at the mirrors, as often as its {@link DutyTimer} says; on a peer that
  * does not lead it only watches that Ratis is alive, who is gone, and for peers that return while
  * nobody leads.
  */
@@ -85,7 +84,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
     private final Reachability reachability = new Reachability();
     private final ServerNews serverNews = new ServerNews();
-    private final FollowerPulses pulses = new FollowerPulses();
     private final ReadLease lease = new ReadLease();
     private final PeerLevels levels;
     private final AgendaWatch agenda;
@@ -96,8 +94,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final ClientId self = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
     private final ExecutorService ticker;
-    private final LookPace pace;
-    private final ServerStreams streams;
+    private final DutyTimer timer;
+    private final ServerStreams streams = new ServerStreams();
     private final PeerReconnect peerReconnect;
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed = Observed.NOTHING;
@@ -105,7 +103,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final Bulletin bulletin = new Bulletin();
     private final Map<ServerId, Long> ended = new HashMap<>();
     private long ledTerm = -1;
-    private long lastApplied = -1;
 
     private String failure = "";
     private long failedAt;
@@ -115,15 +112,11 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.halt = halt;
         this.sessions = new Sessions(config.sessionTerm());
         this.backlog = new Backlog(config.sessionTerm().toNanos() / 4);
-        this.pace = new LookPace(config.sessionTerm(), System.nanoTime());
-        this.streams = new ServerStreams(config.sessionTerm(), this::stir, System.nanoTime());
+        this.timer = new DutyTimer(config.sessionTerm());
         this.successor = new Successor(config.id());
         this.agenda = new AgendaWatch(config.id());
-        this.levels =
-                new PeerLevels(
-                        new Inquiry(config.tls())::level,
-                        pulses::beating,
-                        Thread::startVirtualThread);
+        this.levels = new PeerLevels(new Inquiry(config.tls())::level, Thread::startVirtualThread);
+
         this.ticker =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
@@ -134,11 +127,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     /** To be told of the servers' heartbeat streams. */
     ServerStreams streams() {
         return streams;
-    }
-
-    /** To be told of the pulses to followers. */
-    FollowerPulses pulses() {
-        return pulses;
     }
 
     /** To be told of followers' replies. */
@@ -159,7 +147,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         try {
             while (!ticker.isShutdown()) {
                 tick();
-                if (pace.await(Grid.pauseNanos(findPeers()))) {
+                if (timer.await(findPeers())) {
                     heardNobody();
                 }
             }
@@ -175,7 +163,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private long pauseNanos() {
         if (division().filter(DivisionInfo::isLeader).isPresent()) {
-            return pace.pauseNanos(System.nanoTime());
+            return timer.intervalNanos();
         }
         return led() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
     }
@@ -250,16 +238,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public void begin() {
-        stir();
-        pace.urge();
+        timer.wakeUp();
     }
 
-    @Override
-    public void stir() {
-        pace.stir(System.nanoTime());
-    }
-
-    /** Waits for no look: a pulse comes on the network's thread. */
+    /** Does not take this object's lock, so a heartbeat never waits for a poll. */
     @Override
     public void heard(Query.Heartbeat heartbeat) {
         sessions.touch(heartbeat.server(), heartbeat.nonce(), System.nanoTime());
@@ -276,7 +258,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         synchronized (handovers) { // the caller may have the tables' lock, which comes after ours
             handovers.want(handover, System.nanoTime());
         }
-        streams.wake(System.nanoTime());
     }
 
     @Override
@@ -291,7 +272,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         synchronized (reconnects) {
             reconnects.want(reconnect, System.nanoTime());
         }
-        streams.wake(System.nanoTime());
     }
 
     @Override
@@ -350,7 +330,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             observed = Observed.NOTHING;
             return tables.orElseThrow().read(this::watch);
         }
-        boolean planning = pace.plans();
+        boolean planning = timer.beginPoll();
         if (planning) {
             tell();
         }
@@ -375,13 +355,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         List<Command> due = tables.orElseThrow().read(view -> due(view, planning));
         long applied = division.getInfo().getLastAppliedIndex();
         agenda.look(tables.orElseThrow(), applied, observed);
-        if (applied != lastApplied) {
-            streams.wake(now);
-        }
-        if (applied != lastApplied || applied < division.getRaftLog().getNextIndex() - 1) {
-            stir();
-        }
-        lastApplied = applied;
         return due;
     }
 
@@ -450,11 +423,6 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         probe.knock(
                 sessions.quiet(view, now).stream().filter(row -> !streams.has(row)).toList(),
                 row -> ended(row, now));
-        if (!due.isEmpty()
-                || !sessions.steady(view, now)
-                || !view.servers().rows().stream().allMatch(streams::has)) {
-            stir();
-        }
         return due;
     }
 

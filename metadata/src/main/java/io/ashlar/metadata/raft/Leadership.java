@@ -22,9 +22,6 @@ interface Leadership {
     /** This peer has begun to lead. */
     void begin();
 
-    /** The tables are about to change. */
-    void stir();
-
     /** A server gave a sign of life. */
     void heard(Query.Heartbeat heartbeat);
 

@@ -87,12 +87,8 @@ public final class MetadataPeer implements AutoCloseable {
             RaftServer server = build(config, directory, machine, duties, guard);
             directory.openedLog(); // not later: from its start on Ratis writes to the log
             server.start();
-            RatisTimers.stopPauseMonitor(server);
-            Runnable begin =
-                    () -> {
-                        RatisTimers.stopPollingCommits(server);
-                        duties.start(guard.around(server), machine.tables());
-                    };
+
+            Runnable begin = () -> duties.start(guard.around(server), machine.tables());
             Optional<Admission> admission = Optional.empty();
             if (directory.wasEmpty()) {
                 admission = Optional.of(new Admission(config, directory, server, halt, begin));
@@ -134,7 +130,7 @@ public final class MetadataPeer implements AutoCloseable {
             ElectionGuard guard)
             throws IOException {
         OwnService service = new OwnService(duties.streams());
-        Parameters parameters = duties.pulses().into(Settings.parameters(config.tls()));
+        Parameters parameters = Settings.parameters(config.tls());
         RollbackCheck check =
                 new RollbackCheck(
                         duties.lease(), () -> machine.tables().read(view -> view.cluster().id()));

@@ -1,18 +1,13 @@
 package io.ashlar.metadata.raft;
 
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.jspecify.annotations.Nullable;
 
 /** Offers {@link ByteStreams} on the port of Ratis, with its TLS. */
-final class OwnService implements ServerCallExecutorSupplier {
+final class OwnService {
     private final ServerStreams streams;
     private volatile Optional<RaftServer> server = Optional.empty();
 
@@ -28,14 +23,10 @@ final class OwnService implements ServerCallExecutorSupplier {
                                 ByteStreams.READ,
                                 new StreamedReads(
                                         streams, this::server, RollbackCheck.in(parameters)))
-                        .addMethod(ByteStreams.APPEND, new StreamedHeartbeats(this::server))
                         .build();
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
-                (builder, _) ->
-                        builder.addService(service)
-                                .intercept(new AbandonedRequests())
-                                .callExecutor(this));
+                (builder, _) -> builder.addService(service).intercept(new AbandonedRequests()));
         return parameters;
     }
 
@@ -46,15 +37,5 @@ final class OwnService implements ServerCallExecutorSupplier {
 
     private RaftServer server() {
         return server.orElseThrow();
-    }
-
-    /**
-     * A pulse stays on the network's thread: it beats while the tables rest, and waits for no look.
-     * All else goes to gRPC's pool.
-     */
-    @Override
-    public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
-        boolean ours = ByteStreams.SERVICE.equals(call.getMethodDescriptor().getServiceName());
-        return ours && StreamTerms.isPulse(headers) ? Runnable::run : null;
     }
 }

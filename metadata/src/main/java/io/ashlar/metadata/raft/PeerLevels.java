@@ -15,8 +15,7 @@ import java.util.function.Function;
  * Which level of the log ({@link Event#level()}) the peers of the group can apply, as they say
  * themselves: an older one halts at an event that it does not know, so the leader must not write
  * one. What a peer has said counts until it says something else, also while it is away. It is asked
- * again and again, unless a pulse shows that the process that answered is still there. Thread-safe;
- * asks on threads of the executor.
+ * again and again. Thread-safe; asks on threads of the executor.
  */
 final class PeerLevels {
 
@@ -28,25 +27,24 @@ final class PeerLevels {
      *
      * @param at when it was last asked
      * @param answered whether it has answered since
-     * @param during the pulse that was beating before the question that it answered
      */
-    private record Said(int level, long at, boolean answered, Optional<?> during) {}
+    private record Said(int level, long at, boolean answered) {
+
+        boolean isStale(long now) {
+            return now - at > (level < Event.LEVEL || !answered ? SOON_NANOS : AGAIN_NANOS);
+        }
+    }
 
     private final Function<HostPort, OptionalInt> ask;
-    private final Function<HostPort, Optional<?>> pulses;
     private final Executor executor;
     private final Map<HostPort, Said> said = new HashMap<>();
 
     /**
      * @param ask a peer for its level; empty if it does not answer
-     * @param pulses the one that a peer answers now
      * @param executor where asking may take its time
      */
-    PeerLevels(
-            Function<HostPort, OptionalInt> ask,
-            Function<HostPort, Optional<?>> pulses,
-            Executor executor) {
-        this.pulses = pulses;
+    PeerLevels(Function<HostPort, OptionalInt> ask, Executor executor) {
+
         this.ask = ask;
         this.executor = executor;
     }
@@ -63,25 +61,16 @@ final class PeerLevels {
         said.keySet().retainAll(members);
         for (HostPort member : members) {
             Said last = said.get(member);
-            Optional<?> pulse = pulses.apply(member);
-            if (last == null || isStale(last, pulse, now)) {
-                said.put(member, new Said(of(member), now, false, Optional.empty()));
-                executor.execute(
-                        () -> ask.apply(member).ifPresent(level -> note(member, level, pulse)));
+
+            if (last == null || last.isStale(now)) {
+                said.put(member, new Said(of(member), now, false));
+                executor.execute(() -> ask.apply(member).ifPresent(level -> note(member, level)));
             }
         }
     }
 
-    private static boolean isStale(Said last, Optional<?> pulse, long now) {
-        if (last.level() < Event.LEVEL || !last.answered()) {
-            return now - last.at() > SOON_NANOS;
-        }
-        boolean sameProcess = pulse.isPresent() && pulse.equals(last.during());
-        return !sameProcess && now - last.at() > AGAIN_NANOS;
-    }
-
-    private synchronized void note(HostPort member, int level, Optional<?> during) {
-        said.computeIfPresent(member, (_, last) -> new Said(level, last.at(), true, during));
+    private synchronized void note(HostPort member, int level) {
+        said.computeIfPresent(member, (_, last) -> new Said(level, last.at(), true));
     }
 
     /** What a peer is known to apply; 1, which all do, until it has answered. */

@@ -3,7 +3,6 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Instances;
 import io.ashlar.common.metrics.Metrics;
-import io.ashlar.common.time.Grid;
 import io.ashlar.metadata.store.LiveTables;
 import java.io.File;
 import java.io.IOException;
@@ -71,7 +70,7 @@ final class PeerMetrics implements Export {
         try {
             do {
                 look();
-            } while (!closed.await(Grid.pauseNanos(EVERY_NANOS), TimeUnit.NANOSECONDS));
+            } while (!closed.await(EVERY_NANOS, TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

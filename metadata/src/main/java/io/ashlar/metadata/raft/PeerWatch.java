@@ -4,7 +4,6 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.time.Grid;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +62,7 @@ final class PeerWatch implements AutoCloseable {
         // An ordinary start is over by then, and asks nothing.
         LockSupport.parkNanos(PERIOD_NANOS);
         while (!closed) {
-            LockSupport.parkNanos(original ? Grid.pauseNanos(PERIOD_NANOS) : PERIOD_NANOS);
+            LockSupport.parkNanos(PERIOD_NANOS);
             saveUnlessClosed();
             original = original || isOriginal();
             sightings = !original && !closed && isHeardByOthers() ? sightings + 1 : 0;

@@ -95,9 +95,7 @@ public final class RaftMetadataClient implements MetadataClient {
         this.anyPeer =
                 new AnyPeer(
                         id, Settings.client(), tls, () -> requests.ifPresent(Meter::mark), seen);
-        this.heartbeats =
-                new Heartbeats(
-                        tls, Heartbeats.PATIENCE, Calm.BEFORE_REST, this.limit::isSilent, seen);
+        this.heartbeats = new Heartbeats(tls, Heartbeats.PATIENCE, this.limit::isSilent, seen);
         this.client =
                 RaftClient.newBuilder()
                         .setClientId(id)
@@ -181,15 +179,17 @@ public final class RaftMetadataClient implements MetadataClient {
         return heartbeats.send(heartbeat).orElseGet(() -> findLeaderWith(heartbeat));
     }
 
+    /** Returns zero: this client has no idle mode, so the server sends every heartbeat itself. */
     @Override
+    @SuppressWarnings("deprecation")
     public Duration rest(Holder process, Runnable wake) {
-        return heartbeats.rest(process, wake);
+        return Duration.ZERO;
     }
 
+    /** Does nothing: this client never repeats a heartbeat. */
     @Override
-    public void endRest() {
-        heartbeats.endRest();
-    }
+    @SuppressWarnings("deprecation")
+    public void endRest() {}
 
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {
         Answer answer = call(heartbeat);

@@ -23,29 +23,17 @@ final class ReadStream implements AutoCloseable {
     /** An empty one is the stream's end. */
     private final BlockingQueue<Optional<ByteString>> answers = new LinkedBlockingQueue<>();
 
-    private final String peer;
-    private final Holder process;
-    private final Runnable woken;
-    private volatile Duration rest = Duration.ZERO;
-
     /**
      * Begins to connect.
      *
      * @param process whose heartbeats it is for
-     * @param woken called when the peer has news, and when the stream has ended; must not block
      */
-    ReadStream(String peer, Optional<SslContext> tls, Holder process, Runnable woken) {
-        this.peer = peer;
-        this.process = process;
-        this.woken = woken;
+    ReadStream(String peer, Optional<SslContext> tls, Holder process) {
+
         channel = ByteStreams.channel(peer, tls).build();
         call = channel.newCall(ByteStreams.READ, CallOptions.DEFAULT);
         call.start(new Listener(), StreamTerms.of(process));
         call.request(1);
-    }
-
-    String peer() {
-        return peer;
     }
 
     /** Empty if no answer came in time: the stream is of no more use then. */
@@ -58,27 +46,17 @@ final class ReadStream implements AutoCloseable {
                 answers.poll(patience.toNanos(), TimeUnit.NANOSECONDS), Optional.empty());
     }
 
-    /** How long the peer lets that process wait between two heartbeats; may be zero. */
-    Duration rest(Holder whose) {
-        return whose.equals(process) ? rest : Duration.ZERO;
-    }
-
     @Override
     public void close() {
         channel.shutdownNow();
     }
 
     private final class Listener extends ClientCall.Listener<ByteString> {
-        @Override
-        public void onHeaders(Metadata headers) {
-            rest = StreamTerms.rest(headers);
-        }
 
         @Override
         public void onMessage(ByteString message) {
-            if (message.equals(StreamTerms.WAKE)) {
+            if (message.isEmpty()) { // a wake-up from a leader with an idle mode; no reply is empty
                 call.request(1);
-                woken.run();
                 return;
             }
             if (answers.isEmpty()) {
@@ -90,7 +68,6 @@ final class ReadStream implements AutoCloseable {
         @Override
         public void onClose(Status status, Metadata trailers) {
             answers.add(Optional.empty());
-            woken.run();
         }
     }
 }

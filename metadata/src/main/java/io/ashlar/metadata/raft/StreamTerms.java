@@ -2,25 +2,15 @@ package io.ashlar.metadata.raft;
 
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.model.Holder;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 
-/**
- * What the ends of a {@link ReadStream} tell each other in its headers. A server that names itself
- * can be woken. The peer then says how long it may rest between two heartbeats. Earlier versions
- * say neither. A {@link Pulse} says that it is one.
- */
+/** The headers in which a storage server names its process when it opens a {@link ReadStream}. */
 final class StreamTerms {
-    /** From the peer, unasked: there is news. No answer is empty. */
-    static final ByteString WAKE = ByteString.EMPTY;
 
     private static final Metadata.Key<String> SERVER = key("ashlar-server");
     private static final Metadata.Key<String> NONCE = key("ashlar-nonce");
-    private static final Metadata.Key<String> REST = key("ashlar-rest-millis");
-    private static final Metadata.Key<String> PULSE = key("ashlar-pulse");
 
     private StreamTerms() {}
 
@@ -40,27 +30,6 @@ final class StreamTerms {
                 .flatMap(server ->
                         read(headers, NONCE, Long::valueOf)
                                 .map(nonce -> new Holder(server, nonce)));
-    }
-
-    static Metadata of(Duration rest) {
-        Metadata headers = new Metadata();
-        headers.put(REST, Long.toString(rest.toMillis()));
-        return headers;
-    }
-
-    /** Zero if the peer allows none. */
-    static Duration rest(Metadata headers) {
-        return Duration.ofMillis(read(headers, REST, Integer::valueOf).orElse(0));
-    }
-
-    static Metadata ofPulse() {
-        Metadata headers = new Metadata();
-        headers.put(PULSE, "1");
-        return headers;
-    }
-
-    static boolean isPulse(Metadata headers) {
-        return headers.containsKey(PULSE);
     }
 
     /** What cannot be read was not said. */

@@ -43,11 +43,10 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
         return stream;
     }
 
-    /** Answers and wake-ups come from different threads, and gRPC takes one at a time. */
+    /** Replies come from different threads, and gRPC takes one at a time. */
     private final class Stream extends ServerCall.Listener<ByteString> {
         private final ServerCall<ByteString, ByteString> call;
         private final Optional<Holder> process;
-        private final Runnable wake = this::wake;
         private boolean ended;
 
         Stream(ServerCall<ByteString, ByteString> call, Optional<Holder> process) {
@@ -55,11 +54,10 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
             this.process = process;
         }
 
-        /** No wake-up gets ahead of the headers. */
+        /** The headers omit {@code ashlar-rest-millis}, so earlier servers never go idle. */
         synchronized void open() {
-            call.sendHeaders(
-                    process.map(known -> StreamTerms.of(streams.opened(known, wake)))
-                            .orElseGet(Metadata::new));
+            process.ifPresent(known -> streams.opened(known, this));
+            call.sendHeaders(new Metadata());
             call.request(1);
         }
 
@@ -74,10 +72,6 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
             } else if (send(reply.getMessage().getContent())) {
                 call.request(1);
             }
-        }
-
-        private void wake() {
-            boolean _ = send(StreamTerms.WAKE);
         }
 
         private synchronized boolean send(ByteString message) {
@@ -103,7 +97,7 @@ final class StreamedReads implements ServerCallHandler<ByteString, ByteString> {
 
         @Override
         public void onComplete() {
-            process.ifPresent(known -> streams.closed(known, wake));
+            process.ifPresent(known -> streams.closed(known, this));
         }
     }
 

@@ -67,9 +67,6 @@ class HaltTest {
         public void begin() {}
 
         @Override
-        public void stir() {}
-
-        @Override
         public void heard(Query.Heartbeat heartbeat) {}
 
         @Override

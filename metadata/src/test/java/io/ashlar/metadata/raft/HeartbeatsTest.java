@@ -1,5 +1,10 @@
 package io.ashlar.metadata.raft;
 
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.codec.ReplyCodec;
+import java.net.InetSocketAddress;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import static io.ashlar.metadata.catalog.Cluster.register;
 import static io.ashlar.metadata.catalog.Cluster.server;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -12,9 +17,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.model.ServerState;
 import java.io.IOException;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -22,12 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,14 +40,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class HeartbeatsTest {
     private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);
-    private static final Holder PROCESS = new Holder(server(1), 1);
     private static final Duration LONG = Duration.ofSeconds(30);
 
     @TempDir private Path directory;
 
     private static Heartbeats to(Object address, Optional<TlsFiles> tls, Duration patience) {
-        Heartbeats heartbeats =
-                new Heartbeats(tls, patience, Calm.BEFORE_REST, () -> false, Optional.empty());
+        Heartbeats heartbeats = new Heartbeats(tls, patience, () -> false, Optional.empty());
         heartbeats.answeredBy(address.toString(), BEAT);
         return heartbeats;
     }
@@ -79,97 +80,50 @@ final class HeartbeatsTest {
     }
 
     @Test
-    void aRestingServerIsWokenByAChangeAndByTheEndOfItsLeader() throws Exception {
-        Semaphore woken = new Semaphore(0);
-        try (Heartbeats heartbeats =
-                new Heartbeats(
-                        Optional.empty(), LONG, Duration.ZERO, () -> false, Optional.empty())) {
-            try (MetadataPeer peer = alone(Optional.empty());
-                    RaftMetadataClient client =
-                            new RaftMetadataClient(List.of(peer.address()), LONG)) {
-                assertEquals(Duration.ZERO, heartbeats.rest(PROCESS, woken::release));
-                heartbeats.answeredBy(peer.address().toString(), BEAT);
-                TestGroup.await(
-                        () -> client.ask(new Query.ShowStatus(true)) instanceof Answer.Status);
-                assertFalse(registered(heartbeats));
-                assertEquals(Duration.ZERO, heartbeats.rest(new Holder(server(2), 1), () -> {}));
-                awaitRest(heartbeats, woken);
-
-                AtomicLong nonce = new AtomicLong();
-                TestGroup.await(() ->
-                        client.submit(register(2, nonce.incrementAndGet()))
-                                        instanceof Answer.Registered
-                                && woken.tryAcquire());
-
-                assertFalse(registered(heartbeats), "a wake-up is no answer");
-                awaitRest(heartbeats, woken);
-            }
-            assertTrue(woken.tryAcquire(LONG.toSeconds(), TimeUnit.SECONDS));
-        }
-    }
-
-    /** As a server does: it sends heartbeats until it may rest. */
-    private static void awaitRest(Heartbeats heartbeats, Semaphore woken) {
-        TestGroup.await(() -> {
-            woken.drainPermits();
-            return heartbeats.send(BEAT).isPresent()
-                    && heartbeats.rest(PROCESS, woken::release).equals(Heartbeats.REST);
-        });
-    }
-
-    @Test
-    void aPulseKeepsTheSessionOfARestingServerUntilItStopsOrItsOtherCallsFail() throws Exception {
-        Semaphore woken = new Semaphore(0);
-        AtomicInteger pulses = new AtomicInteger();
+    void theStreamIsNotUsedWhileTheServersOtherCallsFail() {
         AtomicBoolean cutOff = new AtomicBoolean();
-        BooleanSupplier counting = () -> pulses.incrementAndGet() > 0 && cutOff.get();
-        try (MetadataPeer peer = alone(Optional.empty());
-                RaftMetadataClient client = new RaftMetadataClient(List.of(peer.address()), LONG);
-                Heartbeats heartbeats =
-                        new Heartbeats(
-                                Optional.empty(),
-                                LONG,
-                                Duration.ZERO,
-                                counting,
-                                Optional.empty())) {
-            TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
-            heartbeats.answeredBy(peer.address().toString(), BEAT);
-            TestGroup.await(() -> { // for two terms; news of the registration may wake it before
-                awaitRest(heartbeats, woken);
-                pulses.set(0);
-                TestGroup.await(() -> pulses.get() > 5 || woken.availablePermits() > 0);
-                return pulses.get() > 5;
-            });
-            assertEquals(ServerState.ALIVE, state(client));
-
-            heartbeats.endRest();
-            TestGroup.await(() -> state(client) == ServerState.EXPIRED);
-
-            awaitRest(heartbeats, woken);
-            cutOff.set(true);
-            woken.acquire();
-            assertEquals(Optional.empty(), heartbeats.send(BEAT));
-            TestGroup.await(() -> state(client) == ServerState.EXPIRED);
-        }
-    }
-
-    private static ServerState state(RaftMetadataClient client) {
-        return ((Answer.Servers) client.ask(new Query.ListServers())).servers().getFirst().state();
-    }
-
-    @Test
-    void aServerWithANewStreamDoesNotRest() {
         try (MetadataPeer peer = alone(Optional.empty());
                 Heartbeats heartbeats =
-                        new Heartbeats(
-                                Optional.empty(),
-                                LONG,
-                                Duration.ofHours(1),
-                                () -> false,
-                                Optional.empty())) {
+                        new Heartbeats(Optional.empty(), LONG, cutOff::get, Optional.empty())) {
             heartbeats.answeredBy(peer.address().toString(), BEAT);
             assertTrue(heartbeats.send(BEAT).isPresent());
-            assertEquals(Duration.ZERO, heartbeats.rest(PROCESS, () -> {}));
+
+            cutOff.set(true);
+            assertEquals(Optional.empty(), heartbeats.send(BEAT));
+        }
+    }
+
+    /** Leaders with an idle mode send an empty message on every stream when the tables change. */
+    @Test
+    void theWakeUpsOfAnEarlierLeaderAreIgnored() throws IOException {
+        ByteString reply =
+                ByteString.copyFrom(ReplyCodec.toBytes(new Reply.Answered(new Answer.Done())));
+        ServerCallHandler<ByteString, ByteString> waking =
+                (call, _) -> {
+                    call.sendHeaders(new Metadata());
+                    call.request(Integer.MAX_VALUE);
+                    return new ServerCall.Listener<>() {
+                        @Override
+                        public void onMessage(ByteString heartbeat) {
+                            List.of(ByteString.EMPTY, reply, ByteString.EMPTY)
+                                    .forEach(call::sendMessage);
+                        }
+                    };
+                };
+        Server leader =
+                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                        .addService(
+                                ServerServiceDefinition.builder(ByteStreams.SERVICE)
+                                        .addMethod(ByteStreams.READ, waking)
+                                        .build())
+                        .build()
+                        .start();
+        try (Heartbeats heartbeats = to("127.0.0.1:" + leader.getPort(), Optional.empty(), LONG)) {
+            for (int i = 0; i < 3; i++) {
+                assertEquals(Optional.of(new Answer.Done()), heartbeats.send(BEAT));
+            }
+        } finally {
+            leader.shutdownNow();
         }
     }
 

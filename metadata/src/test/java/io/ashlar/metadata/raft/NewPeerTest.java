@@ -8,7 +8,6 @@ import io.ashlar.common.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.client.RaftClient;
@@ -53,14 +52,8 @@ class NewPeerTest {
                 @Override
                 public LogAppender newLogAppender(
                         RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                    return new CarefulSender(
-                            server,
-                            leader,
-                            follower,
-                            Calm.BEFORE_REST,
-                            Optional::empty,
-                            new FollowerPulses(),
-                            new ReadLease()) {
+                    return new CarefulSender(server, leader, follower, new ReadLease()) {
+
                         @Override
                         public SnapshotInfo shouldInstallSnapshot() {
                             throw new OutOfMemoryError("for this test");

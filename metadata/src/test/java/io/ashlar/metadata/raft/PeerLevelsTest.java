@@ -7,7 +7,6 @@ import io.ashlar.metadata.event.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +16,12 @@ class PeerLevelsTest {
 
     private final List<HostPort> asked = new ArrayList<>();
     private OptionalInt answer = OptionalInt.empty();
-    private Optional<String> pulse = Optional.empty();
     private final PeerLevels levels =
             new PeerLevels(
                     peer -> {
                         asked.add(peer);
                         return answer;
                     },
-                    _ -> this.pulse,
                     Runnable::run);
 
     private int lookAt(long seconds) {
@@ -73,32 +70,6 @@ class PeerLevelsTest {
         lookAt(1);
         levels.look(List.of(), 0);
         assertEquals(1, levels.of(PEER));
-    }
-
-    @Test
-    void aProcessThatAnswersOnePulseIsAskedOnce() {
-        answer = OptionalInt.of(Event.LEVEL);
-        lookAt(0);
-        pulse = Optional.of("first");
-        lookAt(20);
-        assertEquals(Event.LEVEL, lookAt(10_000));
-        assertEquals(2, asked.size());
-
-        pulse = Optional.of("after a restart");
-        answer = OptionalInt.of(1);
-        assertEquals(1, lookAt(10_001));
-    }
-
-    @Test
-    void aPulseVouchesForNoAnswerFromBeforeIt() {
-        answer = OptionalInt.of(Event.LEVEL);
-        lookAt(0);
-        pulse = Optional.of("after a restart");
-        answer = OptionalInt.empty();
-        lookAt(20);
-
-        answer = OptionalInt.of(1);
-        assertEquals(1, lookAt(40));
     }
 
     @Test

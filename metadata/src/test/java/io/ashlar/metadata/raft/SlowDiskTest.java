@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -81,7 +80,6 @@ class SlowDiskTest {
                     RaftServer.newBuilder()
                             .setServerId(Group.peerId(self))
                             .setProperties(Settings.peer(PeerConfig.of("m1", "m1@" + self, own)))
-                            .setParameters(new FollowerPulses().into(new Parameters()))
                             .setStateMachine(machine)
                             .setGroup(Group.of(addresses))
                             .build();
