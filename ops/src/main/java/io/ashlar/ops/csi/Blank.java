@@ -34,7 +34,7 @@ final class Blank {
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO,
-                    "cannot tell whether %s has data: %s".formatted(disk, Reason.of(e)),
+                    "cannot check whether %s contains data: %s".formatted(disk, Reason.of(e)),
                     e);
         }
     }
@@ -43,7 +43,7 @@ final class Blank {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, from + bytes.position()) < 0) {
-                throw new EOFException("it ends at " + (from + bytes.position()));
+                throw new EOFException("unexpected end of the disk at byte " + (from + bytes.position()));
             }
         }
         return bytes.flip().mismatch(ByteBuffer.allocate(length)) < 0;

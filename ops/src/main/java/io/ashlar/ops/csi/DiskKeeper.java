@@ -78,7 +78,7 @@ final class DiskKeeper {
             attempt.run();
             return false;
         } catch (StorageException e) {
-            LOG.warn("{} goes on with the connections that it has: {}", device, e.getMessage());
+            LOG.warn("{}: cannot monitor its connections; existing ones stay in use: {}", device, e.getMessage());
             return true;
         }
     }

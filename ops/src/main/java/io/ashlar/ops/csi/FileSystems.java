@@ -35,7 +35,7 @@ final class FileSystems {
         } else if (!has.equals(type)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "the volume has '%s' and not %s: it stays as it is".formatted(has, type));
+                    "the volume contains '%s', not %s; refusing to format it".formatted(has, type));
         } else if (!type.equals(XFS)) { // xfs repairs itself while it is mounted
             repair(device);
         }
@@ -45,7 +45,7 @@ final class FileSystems {
         if (!Blank.is(device)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "the volume has data, and no file system that is known: it stays as it is");
+                    "the volume contains data but no known file system; refusing to format it");
         }
         if (type.equals(XFS)) {
             new Tool("mkfs.xfs", "xfsprogs").run("-q", "-K", device.toString());
@@ -104,7 +104,7 @@ final class FileSystems {
     private static StorageException unreadable(Tool.Ended mounted) {
         return new StorageException(
                 ErrorCode.READ_ONLY,
-                "%s; if the volume is a copy of one that was in use, mount it once to write"
+                "%s; if the volume is a clone of a mounted file system, mount it read-write once to replay its journal"
                         .formatted(mounted.failure("mount").getMessage()));
     }
 
@@ -154,7 +154,7 @@ final class FileSystems {
                 Files.delete(at);
             }
         } catch (DirectoryNotEmptyException e) {
-            throw new StorageException(ErrorCode.IN_USE, at + " has files of its own: it stays", e);
+            throw new StorageException(ErrorCode.IN_USE, at + " is not empty; refusing to delete it", e);
         } catch (IOException e) {
             throw failure(at, e);
         }

@@ -215,7 +215,7 @@ final class FuseDisks implements Disks {
                 device,
                 () ->
                         size(file(notes)) < bytes
-                                ? Optional.of("has its old size")
+                                ? Optional.of("the size has not changed yet")
                                 : Optional.empty());
         LOSETUP.run("--set-capacity", device.toString());
     }

@@ -71,7 +71,7 @@ final class KernelDisks implements Disks {
                 PublishedName.of(export)
                         .orElseThrow(() ->
                                 new StorageException(
-                                        ErrorCode.INVALID, "'" + export + "' is no publication"));
+                                        ErrorCode.INVALID, "'" + export + "' is not the export name of a published volume"));
         for (int i = 0; i < MOST_DEVICES; i++) {
             NbdDevice device = new NbdDevice(i);
             if (device.identity().isEmpty()) {
@@ -122,7 +122,7 @@ final class KernelDisks implements Disks {
         while (Usage.size(device) < bytes) {
             if (System.nanoTime() - begun > GROWTH.toNanos()) {
                 throw new StorageException(
-                        ErrorCode.UNAVAILABLE, device + " has not heard of its new size yet");
+                        ErrorCode.UNAVAILABLE, device + " does not have its new size yet");
             }
             LockSupport.parkNanos(LOOK.toNanos());
         }

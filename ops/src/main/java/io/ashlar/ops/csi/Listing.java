@@ -37,7 +37,7 @@ final class Listing {
 
     private Volumes list(ListVolumes question) {
         if (question.most() < 0) {
-            throw Requests.invalid("'max_entries' is below zero");
+            throw Requests.invalid("'max_entries' must not be negative");
         }
         Answer.Volumes page =
                 cluster.volumes()
@@ -54,7 +54,7 @@ final class Listing {
     private static String place(String token) {
         if (!token.isEmpty() && !token.startsWith(AFTER)) {
             throw new CallFailure(
-                    Status.ABORTED, "'starting_token' is none of this driver: begin again");
+                    Status.ABORTED, "invalid 'starting_token'; restart the listing");
         }
         return token.isEmpty() ? "" : token.substring(AFTER.length());
     }
@@ -90,8 +90,8 @@ final class Listing {
                         new Volume.Condition(
                                 true,
                                 health.reachable() == 0
-                                        ? "no mirror in sync is within reach: clients wait"
-                                        : "%d of %d mirrors are in sync and within reach"
+                                        ? "no in-sync mirror is reachable; I/O is blocked"
+                                        : "%d of %d mirrors are in sync and reachable"
                                                 .formatted(health.reachable(), wanted)))
                 .orElse(new Volume.Condition(false, "all mirrors are in sync"));
     }

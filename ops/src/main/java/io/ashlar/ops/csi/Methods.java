@@ -31,7 +31,7 @@ final class Methods implements Rpc.Service {
     public byte[] call(String method, byte[] request) {
         UnaryOperator<byte[]> known = methods.get(method);
         if (known == null) {
-            throw new CallFailure(Status.UNIMPLEMENTED, "there is no " + method + " here");
+            throw new CallFailure(Status.UNIMPLEMENTED, "method " + method + " is not implemented");
         }
         try {
             return known.apply(request);

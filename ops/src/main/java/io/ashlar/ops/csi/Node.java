@@ -157,7 +157,7 @@ final class Node {
             if (!there.get().shows(device) || !there.get().fsType().equals(type)) {
                 throw new CallFailure(
                         Status.ALREADY_EXISTS,
-                        "%s has %s with %s already"
+                        "%s is already a mount of %s (%s)"
                                 .formatted(staging, there.get().source(), there.get().fsType()));
             }
             return;
@@ -213,7 +213,7 @@ final class Node {
             if (knownLost.add(volume)) {
                 throw e;
             }
-            LOG.error("volume '{}' goes without its last writes: {}", volume, e.getMessage());
+            LOG.error("volume '{}' is being unstaged although its last writes were lost: {}", volume, e.getMessage());
         }
     }
 
@@ -248,8 +248,7 @@ final class Node {
                         // A mount that is read-only does not keep anybody from writing to a device.
                         throw new CallFailure(
                                 Status.FAILED_PRECONDITION,
-                                "a raw disk is read-only for the whole node, or not at all: ask for"
-                                        + " an access mode of readers");
+                                "a raw block volume can be read-only only for the whole node; request a read-only access mode");
                     }
                     FileSystems.bind(from, target, readOnly);
                     return new Done();
@@ -267,7 +266,7 @@ final class Node {
 
     private static CallFailure notStaged(String volume) {
         return new CallFailure(
-                Status.FAILED_PRECONDITION, "volume '" + volume + "' is not staged here");
+                Status.FAILED_PRECONDITION, "volume '" + volume + "' is not staged on this node");
     }
 
     private static void checkSame(Mounted there, Path device, Capability use, boolean readOnly) {
@@ -275,7 +274,7 @@ final class Node {
                 || there.isNode(device) != use.block().isPresent()
                 || there.readOnly() != readOnly) {
             throw new CallFailure(
-                    Status.ALREADY_EXISTS, there.at() + " has something else already");
+                    Status.ALREADY_EXISTS, there.at() + " is already mounted with another source or mode");
         }
     }
 
@@ -283,7 +282,7 @@ final class Node {
         boolean alone = mounts.showing(device).stream().allMatch(at -> at.equals(staging));
         if (use.mode() == AccessMode.SINGLE_NODE_SINGLE_WRITER && !alone) {
             throw new CallFailure(
-                    Status.FAILED_PRECONDITION, "another workload has the volume for itself");
+                    Status.FAILED_PRECONDITION, "another workload has exclusive access to the volume");
         }
     }
 
@@ -310,8 +309,8 @@ final class Node {
                 Optional.of(
                         fenced(volume, disk)
                                 ? new Volume.Condition(
-                                        true, "this node may not use the volume any more")
-                                : new Volume.Condition(false, "it is published here")));
+                                        true, "this node is fenced: the volume is no longer published to it")
+                                : new Volume.Condition(false, "the volume is published to this node")));
     }
 
     /** The volume that is to be seen at a path. */
@@ -321,7 +320,7 @@ final class Node {
                 .orElseThrow(() ->
                         new CallFailure(
                                 Status.NOT_FOUND,
-                                "volume '%s' is not at %s".formatted(volume, path)));
+                                "volume '%s' is not mounted at %s".formatted(volume, path)));
     }
 
     private Expanded expand(Expand wanted) {

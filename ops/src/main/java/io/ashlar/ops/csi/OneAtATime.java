@@ -14,7 +14,7 @@ final class OneAtATime {
     <T> T on(String name, Supplier<T> work) {
         if (!busy.add(name)) {
             throw new CallFailure(
-                    Status.ABORTED, "another call for '" + name + "' is under way: try again");
+                    Status.ABORTED, "another call for '" + name + "' is in progress; try again");
         }
         try {
             return work.get();

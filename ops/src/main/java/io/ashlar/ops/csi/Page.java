@@ -22,7 +22,7 @@ record Page<T>(List<T> rows, String next) {
      */
     static <T> Page<T> of(List<T> all, ToLongFunction<T> number, int most, String from) {
         if (most < 0) {
-            throw Requests.invalid("'max_entries' is below zero");
+            throw Requests.invalid("'max_entries' must not be negative");
         }
         long first = from.isEmpty() ? 0 : place(from);
         List<T> rest =
@@ -42,7 +42,7 @@ record Page<T>(List<T> rows, String next) {
             return Long.parseLong(from);
         } catch (NumberFormatException e) {
             throw new CallFailure(
-                    Status.ABORTED, "'starting_token' is none of this driver: begin again");
+                    Status.ABORTED, "invalid 'starting_token'; restart the listing");
         }
     }
 }

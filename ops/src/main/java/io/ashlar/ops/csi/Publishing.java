@@ -48,7 +48,7 @@ final class Publishing {
         boolean readOnly = wanted.readOnly() || use.mode().readOnly();
         if (!node.startsWith(NODE)) {
             throw new CallFailure(
-                    Status.NOT_FOUND, "'" + node + "' is no id that a node of this driver has");
+                    Status.NOT_FOUND, "'" + node + "' is not a node id of this driver");
         }
         return turns.on(
                 volume,

@@ -40,7 +40,7 @@ final class Qmp implements AutoCloseable {
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO,
-                    "no monitor of qemu answers at " + socket + ": " + Reason.of(e),
+                    "cannot connect to the qemu monitor at " + socket + ": " + Reason.of(e),
                     e);
         }
     }
@@ -63,7 +63,7 @@ final class Qmp implements AutoCloseable {
         while (true) {
             String line = in.readLine();
             if (line == null) {
-                throw new IOException("it has ended");
+                throw new IOException("the monitor closed the connection");
             }
             JsonNode message = JSON.readTree(line);
             if (!message.has("event")) {

@@ -53,18 +53,18 @@ final class Requests {
     /** Why no volume can be used so; empty if each can. */
     static Optional<String> flaw(Capability wanted) {
         if (wanted.mode() == AccessMode.UNKNOWN) {
-            return Optional.of("'access_mode' is missing, or none that is known");
+            return Optional.of("'access_mode' is missing or unknown");
         }
         if (wanted.block().isPresent() == wanted.mount().isPresent()) {
-            return Optional.of("'access_type' is to be either 'block' or 'mount'");
+            return Optional.of("'access_type' must be either 'block' or 'mount'");
         }
         String fs = wanted.mount().map(Capability.Mount::fsType).orElse("");
         if (!fs.isEmpty() && !FILE_SYSTEMS.contains(fs)) {
-            return Optional.of("file system '" + fs + "' is none of ext4 and xfs");
+            return Optional.of("file system '" + fs + "' is not supported; use ext4 or xfs");
         }
         if (wanted.mount().isPresent() && wanted.mode().manyNodes() && !wanted.mode().readOnly()) {
             return Optional.of(
-                    "no file system of one machine bears writers on several: use volumeMode Block");
+                    "ext4 and xfs cannot be mounted read-write on several nodes; use volumeMode Block");
         }
         return Optional.empty();
     }
@@ -76,7 +76,7 @@ final class Requests {
                 .findFirst()
                 .ifPresent(name -> {
                     throw invalid(
-                            "parameter '%s' is unknown; there are %s"
+                            "parameter '%s' is unknown; supported parameters: %s"
                                     .formatted(name, known.isEmpty() ? "none" : known));
                 });
     }

@@ -38,7 +38,7 @@ final class Sizes {
      */
     static long of(Range range, long least) {
         if (range.required() < 0 || range.limit() < 0) {
-            throw outOfRange("a size below zero");
+            throw outOfRange("the size must not be negative");
         }
         long wanted = range.required();
         if (wanted == 0) {
@@ -46,12 +46,12 @@ final class Sizes {
         }
         wanted = Math.max(wanted, least);
         if (wanted > MOST) {
-            throw outOfRange("a volume has at most " + new ByteSize(MOST));
+            throw outOfRange("the maximum size of a volume is " + new ByteSize(MOST));
         }
         long size = (wanted + MIB - 1) / MIB * MIB;
         if (range.limit() > 0 && size > range.limit()) {
             throw outOfRange(
-                    "it would have %s, and %d bytes is the limit"
+                    "the volume needs %s, which exceeds the limit of %d bytes"
                             .formatted(new ByteSize(size), range.limit()));
         }
         return size;

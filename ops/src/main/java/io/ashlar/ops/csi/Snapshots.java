@@ -62,7 +62,7 @@ final class Snapshots {
         if (own.isEmpty() && !named.isEmpty()) {
             throw new CallFailure(
                     Status.ALREADY_EXISTS,
-                    "snapshot '%s' is of volume '%s'"
+                    "snapshot '%s' already exists for volume '%s'"
                             .formatted(name.snapshot(), named.getFirst().volume()));
         }
         return own;

@@ -125,7 +125,7 @@ final class Volumes {
             case "false" -> false;
             default ->
                     throw Requests.invalid(
-                            "parameters: '%s' is '%s', and not true or false"
+                            "parameters: '%s' is '%s'; it must be true or false"
                                     .formatted(ENCRYPTED, value));
         };
     }
@@ -222,12 +222,12 @@ final class Volumes {
         if (!Sizes.fit(range, size)) {
             throw new CallFailure(
                     Status.OUT_OF_RANGE,
-                    "'%s' has %s: a copy has as much, or more"
+                    "'%s' has a size of %s; a clone cannot be smaller"
                             .formatted(from, new ByteSize(row.sizeBytes())));
         }
         if (policy.key().isPresent() && view(from.volume()).volume().policy().key().isEmpty()) {
             throw Requests.invalid(
-                    "'%s' is not encrypted, and a copy is encrypted as its source is"
+                    "'%s' is not encrypted, so its clone cannot be encrypted"
                             .formatted(from));
         }
         return cluster.submit(
@@ -295,7 +295,7 @@ final class Volumes {
                     if (!Sizes.fit(range, size)) {
                         throw new CallFailure(
                                 Status.OUT_OF_RANGE,
-                                "volume '%s' has %s: it grows, and does not shrink"
+                                "volume '%s' has a size of %s and cannot shrink"
                                         .formatted(name, new ByteSize(has)));
                     }
                     cluster.grow(name, size); // also again: nodes may not have heard of it

@@ -55,7 +55,7 @@ record Zones(Cluster cluster, boolean told) {
         if (!requisite.isEmpty() && Collections.disjoint(served, requisite)) {
             throw new CallFailure(
                     Status.RESOURCE_EXHAUSTED,
-                    "no server is in " + requisite.stream().map(Topology::segments).toList());
+                    "no server is in the required topology " + requisite.stream().map(Topology::segments).toList());
         }
         return served;
     }
@@ -77,7 +77,7 @@ record Zones(Cluster cluster, boolean told) {
         if (!LABEL.matcher(zone).matches()) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
-                    "zone '%s' is no label: up to 63 letters and digits, '-', '_', '.' between"
+                    "zone '%s' is not a valid Kubernetes label: use up to 63 letters, digits, '-', '_' and '.', with a letter or digit at each end"
                             .formatted(zone));
         }
         return new Topology(Map.of(KEY, zone));
