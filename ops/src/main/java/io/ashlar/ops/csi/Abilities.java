@@ -4,7 +4,9 @@ import io.ashlar.ops.csi.message.ControllerCalls;
 import io.ashlar.ops.csi.message.ControllerCalls.Ability;
 import java.util.stream.IntStream;
 
-/** What the services say that they can do, by the specification's numbers. */
+/**
+ * The capabilities that the Controller and Node services advertise, numbered as in the CSI specification.
+ */
 final class Abilities {
 
     private static final int CREATE_DELETE_VOLUME = 1;

@@ -11,19 +11,19 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Tells disks that were never written to from those that only look so: a program that searches for
- * signatures finds none either where it cannot read, or where a database keeps its own format.
+ * Checks that a disk is blank before it is formatted. That {@code blkid} finds no signature is not enough: it also finds none on an unreadable disk, or on one that a database uses in its own format.
  */
 final class Blank {
 
-    /** At both ends; signatures and headers of every kind are there. */
+    /**
+     * Bytes checked at each end of the disk, where signatures and headers are located.
+     */
     private static final int LOOKED_AT = 4 << 20;
 
     private Blank() {}
 
     /**
-     * Whether the beginning and the end of a disk are nothing but zeros.
-     *
+     * Whether the first and last 4 MiB of a disk contain only zeros.
      * @throws StorageException {@code IO} if they cannot be read
      */
     static boolean is(Path disk) {

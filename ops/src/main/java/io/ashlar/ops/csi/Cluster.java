@@ -12,34 +12,45 @@ import io.ashlar.metadata.api.VolumePages;
 import java.util.List;
 
 /**
- * The cluster as the driver asks it. Thread-safe; refusals are {@code StorageException}s. A method
- * that changes something returns when that is so.
+ * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code StorageException}s. A method that changes something returns when the change has taken effect.
  */
 public interface Cluster {
 
-    /** Asks the metadata group. */
+    /**
+     * Queries the metadata group.
+     */
     <A extends Answer> A ask(Query query, Class<A> expected);
 
-    /** Asks the metadata group for volumes, page by page. */
+    /**
+     * Lists volumes page by page.
+     */
     default VolumePages volumes() {
         return new VolumePages(query -> ask(query, Answer.Volumes.class));
     }
 
-    /** Asks the metadata group for snapshots, page by page. */
+    /**
+     * Lists snapshots page by page.
+     */
     default SnapshotPages snapshots() {
         return new SnapshotPages(query -> ask(query, Answer.Snapshots.class));
     }
 
-    /** Submits to the metadata group. */
+    /**
+     * Submits a command to the metadata group.
+     */
     <A extends Answer> A submit(Command command, Class<A> expected);
 
-    /** Gives a volume more bytes. */
+    /**
+     * Grows a volume to the given size in bytes.
+     */
     void grow(String volume, long bytes);
 
     /** Takes a snapshot. */
     void take(SnapshotName name);
 
-    /** Deletes a snapshot, if it is there. */
+    /**
+     * Deletes a snapshot; does nothing if it does not exist.
+     */
     default void delete(SnapshotName name) {
         try {
             submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class);
@@ -50,17 +61,23 @@ public interface Cluster {
         }
     }
 
-    /** Deletes a volume; {@code IN_USE} if a client has it. */
+    /**
+     * Deletes a volume; fails with {@code IN_USE} if a client is attached.
+     */
     void delete(String volume);
 
     /**
-     * Returns when a server serves this export: whoever may not use the volume any more is cut off.
+     * Waits until a server serves this export. By then, every node that may no longer use the volume is fenced.
      */
     void awaitServed(String volume, String export);
 
-    /** Returns when the volume's coordinator has heard who may use it, or is gone. */
+    /**
+     * Waits until the volume's coordinator knows the current publications, or is gone.
+     */
     void awaitHeard(String volume);
 
-    /** Where clients reach a volume, the best first. */
+    /**
+     * The NBD addresses for a volume, in order of preference.
+     */
     List<HostPort> servers(String volume);
 }

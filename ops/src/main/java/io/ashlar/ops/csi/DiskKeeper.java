@@ -11,7 +11,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a device another connection whenever one dies, in a thread of its own. */
+/**
+ * Replaces the failed connections of one NBD device, on a thread of its own.
+ */
 final class DiskKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskKeeper.class);
@@ -24,10 +26,9 @@ final class DiskKeeper {
     private final Supplier<Attachment> takeOver;
 
     /**
-     * Of a device that is attached, by this process or an earlier one.
-     *
-     * @param needed whether it is still
-     * @param takeOver attaches it to what it is attached to
+     * Creates a monitor for a device that this process or an earlier one has attached.
+     * @param needed whether the device is still attached
+     * @param takeOver takes over the existing attachment
      */
     DiskKeeper(NbdDevice device, BooleanSupplier needed, Supplier<Attachment> takeOver) {
         this.device = device;
@@ -35,7 +36,9 @@ final class DiskKeeper {
         this.takeOver = takeOver;
     }
 
-    /** Goes on with what was attached a moment ago. */
+    /**
+     * Starts monitoring an attachment that this process has just made.
+     */
     void start(Attachment attached) {
         start(() -> {
             try (attached) {
@@ -44,7 +47,9 @@ final class DiskKeeper {
         });
     }
 
-    /** Takes over what an earlier process attached. */
+    /**
+     * Takes over and monitors an attachment that an earlier process made.
+     */
     void start() {
         start(this::keep);
     }
@@ -67,7 +72,7 @@ final class DiskKeeper {
         try (Attachment attached = takeOver.get()) {
             if (attached.takenOver()) {
                 attached.keep();
-            } else { // it was detached a moment before
+            } else { // the device was detached just before, so undo the new attachment
                 Attachment.end(device, true);
             }
         }
@@ -83,7 +88,9 @@ final class DiskKeeper {
         }
     }
 
-    /** Tries again after each pause until it does not fail, or there is no need any more. */
+    /**
+     * Retries with backoff until an attempt succeeds or is no longer needed.
+     */
     static void insist(BooleanSupplier fails, BooleanSupplier needed, Backoff backoff) {
         do {
             LockSupport.parkNanos(backoff.next().toNanos());

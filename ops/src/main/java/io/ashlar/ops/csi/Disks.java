@@ -4,33 +4,40 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Gives volumes to this machine as block devices. Nothing is remembered in memory: a new process
- * finds what an earlier one attached. One call a volume at a time; failures are {@code
- * StorageException}s.
+ * Attaches volumes to this machine as block devices. Implementations keep no state in memory, so a new process finds the devices that an earlier one attached. Callers make one call per volume at a time. Failures are {@code StorageException}s.
  */
 interface Disks extends AutoCloseable {
 
     /**
-     * A volume that is attached.
-     *
-     * @param device where it is
-     * @param export what servers were asked for
+     * An attached volume.
+     * @param device the path of its block device
+     * @param export the NBD export name under which it was attached
      */
     record Disk(Path device, String export) {}
 
-    /** Attaches a volume that is not. */
+    /**
+     * Attaches a volume that is not attached yet, and returns its device.
+     */
     Path attach(String volume, String export, boolean readOnly);
 
-    /** Where a volume is, if it is attached. */
+    /**
+     * The device of a volume, if it is attached.
+     */
     Optional<Disk> find(String volume);
 
-    /** Takes a volume away, whoever uses it; requests that wait for an answer fail. */
+    /**
+     * Detaches a volume even if it is in use. Requests in flight fail.
+     */
     void detach(String volume);
 
-    /** Makes a device as large as its volume is by now. Its connections were closed once for it. */
+    /**
+     * Resizes a device after its volume has grown. Growing the volume has already closed the device's connections once.
+     */
     void grow(String volume, long bytes);
 
-    /** Leaves what is attached as it is. */
+    /**
+     * Leaves all devices attached.
+     */
     @Override
     void close();
 }

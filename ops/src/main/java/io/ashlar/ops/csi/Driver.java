@@ -6,35 +6,50 @@ import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A driver that answers at a socket. */
+/**
+ * The CSI driver: serves the Identity, Controller and Node services on a Unix socket.
+ */
 public final class Driver implements AutoCloseable {
 
-    /** What a driver is to be. */
+    /**
+     * Which services the driver provides.
+     */
     public enum Mode {
-        /** Makes and deletes volumes: one for all nodes. */
+        /**
+         * The Controller service, which creates and deletes volumes. One runs per cluster.
+         */
         CONTROLLER,
-        /** Attaches and mounts them: one on each. */
+        /**
+         * The Node service, which attaches and mounts volumes. One runs on each node.
+         */
         NODE,
-        /** Both. */
+        /**
+         * Both services.
+         */
         ALL
     }
 
-    /** How volumes become devices of a node. */
+    /**
+     * How a node attaches volumes as block devices.
+     */
     public enum Way {
-        /** The kernel's NBD driver. */
+        /**
+         * With the kernel's NBD driver.
+         */
         KERNEL,
-        /** qemu's storage daemon and a loop device, where that driver is not. */
+        /**
+         * With qemu-storage-daemon and a loop device, for nodes without the kernel's NBD driver.
+         */
         FUSE
     }
 
     /**
-     * How a node attaches volumes.
-     *
-     * @param name of the node, unique in the cluster
-     * @param zone where it is, if not where the server of that name is
-     * @param way how volumes become devices
-     * @param mostVolumes at a time; 0 if nobody counts
-     * @param notes where to remember what is attached
+     * The options of the Node service.
+     * @param name the node's name, unique in the cluster
+     * @param zone the node's zone; if empty, the zone of the server with the same name
+     * @param way how volumes are attached
+     * @param mostVolumes the maximum number of attached volumes; 0 for no limit
+     * @param notes the directory that records which volumes are attached through FUSE
      */
     public record NodeOptions(
             String name, Optional<String> zone, Way way, long mostVolumes, Path notes) {}
@@ -47,16 +62,17 @@ public final class Driver implements AutoCloseable {
         this.disks = disks;
     }
 
-    /** As which volumes are published to a node. */
+    /**
+     * The CSI node id for a node name. Volumes are published to this id.
+     */
     public static String nodeId(String name) {
         return Publishing.NODE + name;
     }
 
     /**
-     * Answers until it is closed.
-     *
-     * @param keys for the encrypted volumes that it makes
-     * @param topology whether Kubernetes is told of zones
+     * Starts the driver, which serves until it is closed.
+     * @param keys wrap the keys of new encrypted volumes
+     * @param topology whether to report zones to Kubernetes
      */
     public static Driver start(
             Rpc rpc,
@@ -101,7 +117,9 @@ public final class Driver implements AutoCloseable {
         return new Driver(rpc.serve(socket, methods), disks);
     }
 
-    /** What is attached stays. */
+    /**
+     * Stops serving. Attached volumes stay attached.
+     */
     @Override
     public void close() {
         server.close();

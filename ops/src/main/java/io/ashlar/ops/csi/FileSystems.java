@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes, mounts and grows file systems, by the programs of their authors. */
+/**
+ * Creates, mounts and grows file systems by running their standard tools.
+ */
 final class FileSystems {
 
     private static final String XFS = "xfs";
@@ -27,7 +29,9 @@ final class FileSystems {
 
     private FileSystems() {}
 
-    /** Makes a file system on a device that has nothing yet, or repairs the one that it has. */
+    /**
+     * Formats a blank device, or checks and repairs its existing file system.
+     */
     static void prepare(Path device, String type) {
         String has = on(device);
         if (has.isEmpty()) {
@@ -36,7 +40,7 @@ final class FileSystems {
             throw new StorageException(
                     ErrorCode.IN_USE,
                     "the volume contains '%s', not %s; refusing to format it".formatted(has, type));
-        } else if (!type.equals(XFS)) { // xfs repairs itself while it is mounted
+        } else if (!type.equals(XFS)) { // xfs replays its log when it is mounted
             repair(device);
         }
     }
@@ -55,7 +59,9 @@ final class FileSystems {
         }
     }
 
-    /** What can be repaired without a question; takes a moment unless there is something. */
+    /**
+     * Repairs errors that need no confirmation. This is quick on a clean file system.
+     */
     private static void repair(Path device) {
         Tool.Ended checked = E2FSCK.end("-p", device.toString());
         if ((checked.code() & ERRORS_LEFT) != 0) {
@@ -63,7 +69,9 @@ final class FileSystems {
         }
     }
 
-    /** What a device has, of which nothing may be overwritten; empty if nothing is known. */
+    /**
+     * The type of content that blkid finds on a device; empty if it finds no signature.
+     */
     private static String on(Path device) {
         Tool.Ended found =
                 BLKID.end("--probe", "--output", "value", "--match-tag", "TYPE", device.toString());
@@ -76,11 +84,13 @@ final class FileSystems {
         return type.isEmpty() ? "a partition table" : type;
     }
 
-    /** Mounts a device; makes the directory. */
+    /**
+     * Mounts a device, creating the mount point if necessary.
+     */
     static void mount(Path device, Path at, String type, List<String> flags, boolean readOnly) {
         List<String> options = new ArrayList<>(flags);
         if (type.equals(XFS)) {
-            options.add("nouuid"); // a copy of a volume may be mounted beside it
+            options.add("nouuid"); // a clone has the same UUID and may be mounted on the same node
         }
         if (readOnly) {
             options.add("ro");
@@ -98,8 +108,7 @@ final class FileSystems {
     }
 
     /**
-     * A copy of a file system in use has changes in its journal, and nobody may write them to their
-     * places here. Without them files would be missing or torn.
+     * Explains a failed read-only mount. A clone of a mounted file system has a dirty journal, which cannot be replayed on a read-only device. Without the replay, files would be missing or torn.
      */
     private static StorageException unreadable(Tool.Ended mounted) {
         return new StorageException(
@@ -108,17 +117,23 @@ final class FileSystems {
                         .formatted(mounted.failure("mount").getMessage()));
     }
 
-    /** Returns when all that was written to a mounted file system is on its device. */
+    /**
+     * Flushes a mounted file system to its device.
+     */
     static void sync(Path at) {
         SYNC.run("--file-system", at.toString());
     }
 
-    /** Returns when all that was written to a device itself has left this machine. */
+    /**
+     * Flushes the data that was written directly to a block device.
+     */
     static void syncDevice(Path device) {
         SYNC.run(device.toString());
     }
 
-    /** Lets a mounted file system fill its device; nothing happens if it does. */
+    /**
+     * Grows a mounted file system to the size of its device, if it is smaller.
+     */
     static void grow(Path device, Path at, String type) {
         if (type.equals(XFS)) {
             new Tool("xfs_growfs", "xfsprogs").run("-d", at.toString());
@@ -127,7 +142,9 @@ final class FileSystems {
         }
     }
 
-    /** Shows a directory or a device at another place, too. */
+    /**
+     * Bind-mounts a directory or a device node.
+     */
     static void bind(Path from, Path at, boolean readOnly) {
         if (Files.isDirectory(from)) {
             directory(at);
@@ -135,16 +152,18 @@ final class FileSystems {
             Optional.ofNullable(at.getParent()).ifPresent(FileSystems::directory);
             file(at);
         }
-        // One call for both: between two there would be a place to write to.
+        // Bind and set read-only in one call, so that no writable mount exists between two calls.
         Tool.Ended bound =
                 MOUNT.end("-o", readOnly ? "bind,ro" : "bind", from.toString(), at.toString());
         if (bound.code() != 0) {
-            clear(at); // it may be bound already, and not read-only yet
+            clear(at); // the bind may have succeeded without becoming read-only
             throw bound.failure("mount");
         }
     }
 
-    /** Unmounts what is there, if something is, and deletes the place if it is empty. */
+    /**
+     * Unmounts everything at a path, and deletes the mount point if it is empty.
+     */
     static void clear(Path at) {
         while (MountTable.read().at(at).isPresent()) {
             UNMOUNT.run(at.toString());
@@ -160,7 +179,9 @@ final class FileSystems {
         }
     }
 
-    /** Takes a mount away that may be in use, and that nothing can be written to any more. */
+    /**
+     * Lazily unmounts a file system that may be in use but can no longer be written.
+     */
     static void abandon(Path at) {
         UNMOUNT.run("--lazy", at.toString());
     }
@@ -183,7 +204,9 @@ final class FileSystems {
         }
     }
 
-    /** What went wrong with a file, or with a place. */
+    /**
+     * Wraps an I/O error with the path that it concerns.
+     */
     static StorageException failure(Path at, IOException e) {
         return new StorageException(ErrorCode.IO, at + ": " + Reason.of(e), e);
     }

@@ -22,15 +22,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * For machines without the kernel's NBD driver: qemu's storage daemon shows a volume as a file, by
- * FUSE, and a loop device makes a disk of that. A directory for each volume tells what there is.
+ * Attaches volumes on machines without the kernel's NBD driver. qemu-storage-daemon exports the volume as a FUSE file, and a loop device turns that file into a block device. Each attached volume has a state directory with its export name, device and process id.
  */
 final class FuseDisks implements Disks {
 
     private static final Duration END = Duration.ofSeconds(10);
     private static final Duration LOOK = Duration.ofMillis(50);
 
-    /** For a server that is started again at its address. */
+    /**
+     * How long qemu waits for its server to restart at the same address.
+     */
     private static final int RECONNECT_SECONDS = 60;
 
     private static final Tool DAEMON = new Tool("qemu-storage-daemon", "qemu-system-common");
@@ -40,16 +41,17 @@ final class FuseDisks implements Disks {
     private final Function<String, HostPort> server;
 
     /**
-     * Keeps its notes in a directory.
-     *
-     * @param server the one to attach a volume to
+     * Keeps the state of attached volumes under {@code directory}.
+     * @param server gives the server to attach a volume to
      */
     FuseDisks(Path directory, Function<String, HostPort> server) {
         this.directory = directory;
         this.server = server;
     }
 
-    /** Callers name what they like: nothing but a directory of this one is meant. */
+    /**
+     * The state directory of a volume. The name is untrusted and must not escape the parent.
+     */
     private Path of(String volume) {
         if (volume.contains("/") || volume.startsWith(".")) {
             throw new StorageException(ErrorCode.NOT_FOUND, "no volume '" + volume + "'");
@@ -64,7 +66,7 @@ final class FuseDisks implements Disks {
     @Override
     public Path attach(String volume, String export, boolean readOnly) {
         Path notes = of(volume);
-        detach(volume); // what an attempt before may have left
+        detach(volume); // clean up after an earlier attempt
         HostPort address = server.apply(volume);
         try {
             Files.createDirectories(notes);
@@ -127,7 +129,9 @@ final class FuseDisks implements Disks {
         return loop(notes).map(device -> new Disk(device, read(notes, "export").orElseThrow()));
     }
 
-    /** The volume's device, if it has one still: its file is nowhere when the daemon has ended. */
+    /**
+     * The volume's loop device, if it still exists. After the daemon has exited, losetup shows {@code /} as the backing file.
+     */
     private static Optional<Path> loop(Path notes) {
         return read(notes, "device")
                 .filter(device ->
@@ -149,7 +153,7 @@ final class FuseDisks implements Disks {
         end(notes);
         loop.ifPresent(device -> LOSETUP.run("--detach", device.toString()));
         if (MountTable.read().at(file(notes)).isPresent()) {
-            FileSystems.abandon(file(notes)); // its daemon was killed
+            FileSystems.abandon(file(notes)); // the daemon was killed and left its mount
         }
         try {
             FileTree.delete(notes);
@@ -158,7 +162,9 @@ final class FuseDisks implements Disks {
         }
     }
 
-    /** First the daemon: whoever waits for an answer of it gets an error. */
+    /**
+     * Stops the daemon. This comes first in a detach, so that blocked requests fail.
+     */
     private static void end(Path notes) {
         Optional<ProcessHandle> daemon =
                 read(notes, "pid")
@@ -172,7 +178,7 @@ final class FuseDisks implements Disks {
             daemon.get().onExit().get(END.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             daemon.get().destroyForcibly();
-            daemon.get().onExit().join(); // it waits for a server
+            daemon.get().onExit().join(); // it was blocked waiting for a server
         } catch (ExecutionException e) {
             throw new StorageException(ErrorCode.IO, notes + ": " + Reason.of(e), e);
         } catch (InterruptedException e) {
@@ -180,13 +186,15 @@ final class FuseDisks implements Disks {
         }
     }
 
-    /** The number may have gone to another process. */
+    /**
+     * Guards against reuse of the process id.
+     */
     private static boolean isDaemonOf(ProcessHandle process, Path notes) {
         try {
             return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
                     .contains(notes.resolve("pid").toString());
         } catch (IOException e) {
-            return false; // it has ended
+            return false; // the process has exited
         }
     }
 
@@ -198,7 +206,7 @@ final class FuseDisks implements Disks {
             await(
                     device,
                     () -> {
-                        // It connects again with the next request, and hears the size then.
+                        // A read makes qemu reconnect and learn the new size.
                         new Tool("dd", "coreutils")
                                 .run(
                                         "if=" + device,
@@ -210,7 +218,7 @@ final class FuseDisks implements Disks {
                                 "block_resize", Map.of("node-name", "disk", "size", bytes));
                     });
         }
-        // The kernel asks for the size of a file once a second at most.
+        // The kernel caches the size of a FUSE file for up to one second.
         await(
                 device,
                 () ->
@@ -220,7 +228,9 @@ final class FuseDisks implements Disks {
         LOSETUP.run("--set-capacity", device.toString());
     }
 
-    /** Tries until there is no flaw. */
+    /**
+     * Retries until the attempt returns no error message, for up to 10 seconds.
+     */
     private static void await(Path device, Supplier<Optional<String>> attempt) {
         long begun = System.nanoTime();
         Optional<String> flaw = attempt.get();
@@ -243,6 +253,6 @@ final class FuseDisks implements Disks {
 
     @Override
     public void close() {
-        // The daemons go on.
+        // The daemons keep running.
     }
 }

@@ -17,10 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The service Identity: what this driver is. */
+/**
+ * The CSI Identity service: the driver's name, capabilities and readiness.
+ */
 final class Identity {
 
-    /** Under which Kubernetes knows the driver. */
+    /**
+     * The name under which Kubernetes knows the driver.
+     */
     static final String DRIVER = "csi.ashlar.io";
 
     private static final int CONTROLLER = 1;
@@ -31,7 +35,7 @@ final class Identity {
     private final boolean controller;
     private final Zones zones;
 
-    /** Of a driver with or without the service Controller. */
+    
     Identity(Cluster cluster, boolean controller, Zones zones) {
         this.zones = zones;
         this.cluster = cluster;
@@ -64,7 +68,9 @@ final class Identity {
         return new PluginCapability(Optional.of(new Service(type)), Optional.empty());
     }
 
-    /** Without the metadata group it is not ready, and not ill either: a new start helps nobody. */
+    /**
+     * Reports "not ready" rather than an error while the metadata group is unreachable, because restarting the driver would not help.
+     */
     private Ready ready() {
         return new Ready(Optional.of(new Flag(answers())));
     }

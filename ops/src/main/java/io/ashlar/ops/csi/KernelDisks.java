@@ -20,12 +20,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Devices of the kernel's NBD driver, each with a thread that gives it another connection when one
- * dies. They outlive this process; the next one keeps them attached.
+ * Attaches volumes with the kernel's NBD driver. Each device has a thread that replaces its failed connections. The devices outlive this process, and the next process takes them over.
  */
 final class KernelDisks implements Disks {
 
-    /** What the driver keeps of an attached device: the export, and the volume's id. */
+    /**
+     * The backend identifier that the kernel stores for a device: export name and volume id.
+     */
     private static final Pattern IDENTITY = Pattern.compile("ashlar:(.+:\\d+):\\d+");
 
     private static final int MOST_DEVICES = 1024;
@@ -36,7 +37,9 @@ final class KernelDisks implements Disks {
 
     private final Function<String, List<HostPort>> servers;
 
-    /** Keeps what is attached already. */
+    /**
+     * Takes over the devices that are already attached.
+     */
     KernelDisks(Function<String, List<HostPort>> servers) {
         this.servers = servers;
         for (int i = 0; i < MOST_DEVICES; i++) {
@@ -91,10 +94,14 @@ final class KernelDisks implements Disks {
         throw new StorageException(ErrorCode.NO_SPACE, "all devices /dev/nbdN are in use");
     }
 
-    /** A device that is attached to a publication. */
+    /**
+     * A device and the export name under which it is attached.
+     */
     private record Attached(NbdDevice device, PublishedName name) {}
 
-    /** One that was detached while somebody had it open only looks so, and is left out. */
+    /**
+     * The devices of a volume. A device that was detached while open keeps its identifier, and is excluded.
+     */
     private static Stream<Attached> attached(String volume) {
         return IntStream.range(0, MOST_DEVICES)
                 .mapToObj(NbdDevice::new)
@@ -130,6 +137,6 @@ final class KernelDisks implements Disks {
 
     @Override
     public void close() {
-        // The devices go on.
+        // The devices stay attached.
     }
 }

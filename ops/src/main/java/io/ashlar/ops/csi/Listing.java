@@ -18,10 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Tells for the service Controller which volumes there are, and how they are. */
+/**
+ * The Controller calls that list volumes and report their condition.
+ */
 final class Listing {
 
-    /** What tokens of pages begin with; the last volume's name follows. */
+    /**
+     * Prefix of a page token, which continues with the name of the last volume returned.
+     */
     private static final String AFTER = "after:";
 
     private final Cluster cluster;
@@ -61,7 +65,7 @@ final class Listing {
 
     private Known get(OneVolume which) {
         String name = Requests.required(which.volume(), "volume_id");
-        cluster.ask(new Query.ShowVolume(name), Answer.Volume.class); // NOT_FOUND
+        cluster.ask(new Query.ShowVolume(name), Answer.Volume.class); // throws NOT_FOUND if it is missing
         Answer.Volumes found = cluster.volumes().all(true, VolumeSelection.named(name));
         return known(found.volumes().getFirst(), found.healthOf(0));
     }

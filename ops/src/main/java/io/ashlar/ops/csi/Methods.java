@@ -13,7 +13,9 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The methods that a driver has, by name. Filled by one thread, then called by many. */
+/**
+ * Dispatches gRPC calls by method name, and maps error codes to gRPC status codes. One thread adds all methods; after that any thread may call them.
+ */
 final class Methods implements Rpc.Service {
 
     private static final Logger LOG = LoggerFactory.getLogger(Methods.class);

@@ -10,23 +10,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** What is mounted where, as the kernel tells it (proc(5), mountinfo). */
+/**
+ * The mount table of this process, parsed from mountinfo (see proc(5)).
+ */
 record MountTable(List<Mounted> rows) {
 
     /**
-     * A mount.
-     *
-     * @param root which part of the file system is there; of a device's node, its name
+     * One mount.
+     * @param root the mounted directory within the file system; for a bind-mounted device node, its name
      * @param source the device that holds the file system
      */
     record Mounted(Path at, String root, boolean readOnly, String fsType, String source) {
 
-        /** Whether it shows a device, or the file system on it. */
+        /**
+         * Whether this mounts the device's file system or its device node.
+         */
         boolean shows(Path device) {
             return source.equals(device.toString()) || isNode(device);
         }
 
-        /** Whether it shows the device itself. */
+        /**
+         * Whether this is a bind mount of the device node.
+         */
         boolean isNode(Path device) {
             return fsType.endsWith("tmpfs") && root.equals("/" + device.getFileName());
         }
@@ -52,7 +57,9 @@ record MountTable(List<Mounted> rows) {
         return new MountTable(lines.stream().map(MountTable::row).toList());
     }
 
-    /** {@code 36 35 98:0 /root /at rw,noatime master:1 - ext3 /dev/root rw}. */
+    /**
+     * Parses a line such as {@code 36 35 98:0 /root /at rw,noatime master:1 - ext3 /dev/root rw}.
+     */
     private static Mounted row(String line) {
         String[] words = line.split(" ", -1);
         int dash = Arrays.asList(words).indexOf("-");
@@ -64,7 +71,9 @@ record MountTable(List<Mounted> rows) {
                 plain(words[dash + 2]));
     }
 
-    /** Spaces and their like are written as octal numbers. */
+    /**
+     * Decodes octal escapes, which mountinfo uses for white space.
+     */
     private static String plain(String word) {
         return OCTAL.matcher(word)
                 .replaceAll(found ->
@@ -77,7 +86,9 @@ record MountTable(List<Mounted> rows) {
         return rows.stream().filter(row -> row.at().equals(path)).reduce((_, later) -> later);
     }
 
-    /** Where a device, or the file system on it, is to be seen. */
+    /**
+     * All mount points of a device's file system or device node.
+     */
     List<Path> showing(Path device) {
         return rows.stream().filter(row -> row.shows(device)).map(Mounted::at).toList();
     }

@@ -8,8 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Names of Ashlar for those that the caller chose. They are the ids, too: 128 bytes have room for
- * {@code VOLUME@SNAPSHOT}. Kubernetes' own names stay as they are.
+ * Maps the caller's names to valid Ashlar names, which also serve as CSI ids. A name has at most 63 characters, so {@code VOLUME@SNAPSHOT} fits CSI's limit of 128 bytes. The names that Kubernetes generates are valid and stay unchanged; invalid names are hashed.
  */
 final class Names {
 
@@ -19,17 +18,23 @@ final class Names {
 
     private Names() {}
 
-    /** The same for the same name, always. */
+    /**
+     * The Ashlar name for a caller's name. The mapping is deterministic.
+     */
     static String of(String wanted) {
         return PLAIN.matcher(wanted).matches() ? wanted : "csi-" + digest(wanted);
     }
 
-    /** Under which a volume is cut that another one begins as. */
+    /**
+     * The name of the temporary snapshot from which a volume is cloned.
+     */
     static String ofSource(String clone) {
         return OF_SOURCE + digest(clone);
     }
 
-    /** Whether a snapshot was made for that. */
+    /**
+     * Whether this is such a temporary snapshot.
+     */
     static boolean isOfSource(SnapshotName name) {
         return name.snapshot().startsWith(OF_SOURCE);
     }
@@ -38,7 +43,9 @@ final class Names {
         return Sha256.hex(text.getBytes(StandardCharsets.UTF_8)).substring(0, 2 * DIGEST_BYTES);
     }
 
-    /** A snapshot by its id. */
+    /**
+     * Parses a CSI snapshot id.
+     */
     static SnapshotName snapshot(String id) {
         return SnapshotName.of(id)
                 .orElseThrow(() ->

@@ -34,8 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The service Node. To stage is to attach, and to mount what is to be mounted; to publish is to
- * show that at another place, too.
+ * The CSI Node service. Staging attaches a volume and, unless it is a raw block volume, mounts it at the staging path. Publishing bind-mounts it at the workload's path.
  */
 final class Node {
 
@@ -44,9 +43,8 @@ final class Node {
     private static final String USUAL_TYPE = "ext4";
 
     /**
-     * This node.
-     *
-     * @param mostVolumes 0 if nobody counts
+     * The properties of this node.
+     * @param mostVolumes the maximum number of attached volumes; 0 for no limit
      */
     record Place(String id, long mostVolumes, Supplier<Optional<Topology>> topology) {}
 
@@ -55,7 +53,9 @@ final class Node {
     private final Disks disks;
     private final OneAtATime turns = new OneAtATime();
 
-    /** Volumes whose last writes failed, which their callers have heard. */
+    /**
+     * Volumes whose final sync has failed and whose failure was already reported to the caller.
+     */
     private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
 
     Node(Place here, Cluster cluster, Disks disks) {
@@ -123,21 +123,27 @@ final class Node {
         return disks.attach(volume, export, readOnly);
     }
 
-    /** What was attached by a publication that is over: nothing of it reaches the volume. */
+    /**
+     * Detaches the device of a revoked publication. Its writes no longer reach the volume.
+     */
     private void forget(String volume, Disk old) {
         List<Path> places = MountTable.read().showing(old.device());
         disks.detach(volume);
         places.forEach(FileSystems::abandon);
     }
 
-    /** Whoever waits for an answer of a volume that another node has now gets an error. */
+    /**
+     * Detaches the volume if this node is fenced, so that blocked requests fail.
+     */
     private void leaveIfFenced(String volume) {
         disks.find(volume)
                 .filter(disk -> fenced(volume, disk))
                 .ifPresent(disk -> forget(volume, disk));
     }
 
-    /** Whether this node may use the volume no more; not, if nobody can tell. */
+    /**
+     * Whether this node's publication was revoked. False if the metadata group is unreachable.
+     */
     private boolean fenced(String volume, Disk disk) {
         try {
             return row(volume).publications().rows().stream()
@@ -169,7 +175,7 @@ final class Node {
         List<String> flags = use.mount().map(Capability.Mount::flags).orElse(List.of());
         FileSystems.mount(device, staging, type, flags, readOnly);
         if (!readOnly) {
-            FileSystems.grow(device, staging, type); // it may be a copy of a smaller volume
+            FileSystems.grow(device, staging, type); // it may be a clone of a smaller volume
         }
     }
 
@@ -199,9 +205,7 @@ final class Node {
     }
 
     /**
-     * An unmount writes everything only if it is the last one, and others may see the file system
-     * in their own views of mounts. The system tries to write once: the caller hears if that fails,
-     * and the next call goes on.
+     * Flushes a volume before it is unstaged. Unmounting is not enough: it flushes only the last mount, and other mount namespaces may still have the file system. The kernel does not retry failed writes, so the first failure is reported to the caller and the next call proceeds.
      */
     private void sync(String volume, Path device, Path staging) {
         try {
@@ -245,7 +249,7 @@ final class Node {
                         throw notStaged(volume);
                     }
                     if (use.block().isPresent() && readOnly && !Usage.readOnly(device)) {
-                        // A mount that is read-only does not keep anybody from writing to a device.
+                        // A read-only mount of a device node does not prevent writes to the device.
                         throw new CallFailure(
                                 Status.FAILED_PRECONDITION,
                                 "a raw block volume can be read-only only for the whole node; request a read-only access mode");
@@ -258,7 +262,7 @@ final class Node {
     private Path staged(String volume) {
         Optional<Disk> disk = disks.find(volume);
         if (disk.isEmpty()) {
-            row(volume); // one that is not there is another matter
+            row(volume); // throws NOT_FOUND if the volume does not exist
             throw notStaged(volume);
         }
         return disk.get().device();
@@ -298,7 +302,7 @@ final class Node {
                 });
     }
 
-    // ---- what is there ----
+    // ---- statistics and expansion ----
 
     private Usages stats(Stats question) {
         String volume = Requests.required(question.volume(), "volume_id");
@@ -313,7 +317,9 @@ final class Node {
                                 : new Volume.Condition(false, "the volume is published to this node")));
     }
 
-    /** The volume that is to be seen at a path. */
+    /**
+     * The volume's disk, which must be mounted at the given path.
+     */
     private Disk at(String volume, Path path) {
         return disks.find(volume)
                 .filter(disk -> MountTable.read().showing(disk.device()).contains(path))

@@ -6,7 +6,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Lets one call a volume or snapshot do its work; others are to come again. Thread-safe. */
+/**
+ * Allows one call at a time per volume or snapshot. A concurrent call fails with {@code ABORTED}, and its caller retries. Thread-safe.
+ */
 final class OneAtATime {
 
     private final Set<String> busy = ConcurrentHashMap.newKeySet();

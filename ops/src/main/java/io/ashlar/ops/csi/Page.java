@@ -7,18 +7,15 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * A part of a list, in the order of numbers that are given once: what comes and goes meanwhile
- * moves nothing else from one page to another.
- *
- * @param next where the next page begins; empty if there is none
+ * One page of a list. Rows are ordered by ids that are never reused, so concurrent inserts and deletes do not move other rows between pages.
+ * @param next the token of the next page; empty on the last page
  */
 record Page<T>(List<T> rows, String next) {
 
     /**
-     * Cuts a page.
-     *
-     * @param most how many rows; 0 for all
-     * @param from what the page before said; empty for the first
+     * Selects one page of {@code all}.
+     * @param most the maximum number of rows; 0 for no limit
+     * @param from the token of the previous page; empty for the first page
      */
     static <T> Page<T> of(List<T> all, ToLongFunction<T> number, int most, String from) {
         if (most < 0) {

@@ -17,15 +17,18 @@ import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import java.util.Map;
 
 /**
- * Lets nodes use volumes, for the service Controller. A node is told that it may when the volume is
- * served under a list that has it: whoever had the volume before is fenced by then.
+ * The Controller calls that grant and revoke a node's access to a volume. A publish call returns only when a server serves the new publication, so any previous user is fenced by then.
  */
 final class Publishing {
 
-    /** Before the name of a node in its id, so that others' ids are not taken for one. */
+    /**
+     * Prefix of this driver's node ids, which distinguishes them from other drivers' ids.
+     */
     static final String NODE = "node:";
 
-    /** In the context of a publication: what the node asks servers for. */
+    /**
+     * Key in the publish context for the NBD export name that the node must use.
+     */
     static final String EXPORT = "export";
 
     private final Cluster cluster;
@@ -85,7 +88,9 @@ final class Publishing {
                 });
     }
 
-    /** Ends what there is now: if this takes long, the node may have the volume anew by then. */
+    /**
+     * Revokes the current publication by its number, so that a delayed command cannot revoke a newer publication to the same node.
+     */
     private void unpublish(String volume, String node) {
         long number =
                 cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class)

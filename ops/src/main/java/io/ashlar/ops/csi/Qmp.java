@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** The monitor of a qemu process: a question, an answer, each a line of JSON. */
+/**
+ * A minimal client of the QEMU Machine Protocol: one line of JSON per command and reply.
+ */
 final class Qmp implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -45,7 +47,9 @@ final class Qmp implements AutoCloseable {
         }
     }
 
-    /** Runs a command; what is wrong, or nothing. */
+    /**
+     * Runs a command and returns its error message, if it failed.
+     */
     Optional<String> run(String command, Map<String, Object> arguments) {
         try {
             Map<String, Object> line = Map.of("execute", command, "arguments", arguments);
@@ -58,7 +62,9 @@ final class Qmp implements AutoCloseable {
         }
     }
 
-    /** The next line that is no event. */
+    /**
+     * Reads the next reply, skipping events.
+     */
     private JsonNode answer() throws IOException {
         while (true) {
             String line = in.readLine();

@@ -9,10 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What every request is held to. */
+/**
+ * Validation that is common to all requests.
+ */
 final class Requests {
 
-    /** File systems that a volume may get. */
+    /**
+     * The supported file systems.
+     */
     static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
 
     private Requests() {}
@@ -21,7 +25,9 @@ final class Requests {
         return new CallFailure(Status.INVALID_ARGUMENT, message);
     }
 
-    /** A field that has to be there. */
+    /**
+     * Returns the value of a required field.
+     */
     static String required(String value, String field) {
         if (value.isEmpty()) {
             throw invalid("'" + field + "' is missing");
@@ -29,12 +35,16 @@ final class Requests {
         return value;
     }
 
-    /** A capability that has to be there, and that a volume can have. */
+    /**
+     * Returns a required capability, after checking that it is supported.
+     */
     static Capability required(Optional<Capability> capability) {
         return checked(capability.orElseThrow(() -> invalid("'volume_capability' is missing")));
     }
 
-    /** Capabilities, of which there has to be one. */
+    /**
+     * Checks that there is at least one capability and that all are supported.
+     */
     static List<Capability> required(List<Capability> capabilities) {
         if (capabilities.isEmpty()) {
             throw invalid("'volume_capabilities' is missing");
@@ -50,7 +60,9 @@ final class Requests {
         return wanted;
     }
 
-    /** Why no volume can be used so; empty if each can. */
+    /**
+     * Why a capability is unsupported; empty if it is supported.
+     */
     static Optional<String> flaw(Capability wanted) {
         if (wanted.mode() == AccessMode.UNKNOWN) {
             return Optional.of("'access_mode' is missing or unknown");
@@ -69,7 +81,9 @@ final class Requests {
         return Optional.empty();
     }
 
-    /** Refuses parameters by a name that nobody knows: a typing mistake must not pass silently. */
+    /**
+     * Rejects unknown parameters, so that a typing mistake is not silently ignored.
+     */
     static void known(Collection<String> given, Set<String> known) {
         given.stream()
                 .filter(name -> !known.contains(name) && !name.startsWith("csi.storage.k8s.io/"))

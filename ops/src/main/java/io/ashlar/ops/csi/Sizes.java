@@ -7,22 +7,30 @@ import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.Volume.Range;
 import java.util.List;
 
-/** From what a caller requires, and what it allows, to the size of a volume. */
+/**
+ * Chooses a volume size within a requested capacity range.
+ */
 final class Sizes {
 
     private static final long MIB = 1L << 20;
     private static final long USUAL = 1L << 30;
     private static final long MOST = 64L << 40;
 
-    /** Below it there is no room for an ext4 with a journal. */
+    /**
+     * The minimum for ext4 with a journal.
+     */
     private static final long LEAST = 16 * MIB;
 
-    /** mkfs.xfs refuses less. */
+    /**
+     * The minimum that mkfs.xfs accepts.
+     */
     private static final long LEAST_XFS = 300 * MIB;
 
     private Sizes() {}
 
-    /** The least size of a volume that is to be used so. */
+    /**
+     * The minimum size of a volume with these capabilities.
+     */
     static long least(List<Capability> capabilities) {
         boolean xfs =
                 capabilities.stream()
@@ -32,9 +40,8 @@ final class Sizes {
     }
 
     /**
-     * The size: whole MiB, at least what is required and {@code least}.
-     *
-     * @throws CallFailure {@code OUT_OF_RANGE} if the limit is below, or nobody can have so much
+     * The smallest whole number of MiB that is at least the required size and {@code least}.
+     * @throws CallFailure {@code OUT_OF_RANGE} if that exceeds the range's limit or the maximum volume size
      */
     static long of(Range range, long least) {
         if (range.required() < 0 || range.limit() < 0) {
@@ -57,7 +64,9 @@ final class Sizes {
         return size;
     }
 
-    /** Whether a volume of this size is what was asked for. */
+    /**
+     * Whether the size is within the range.
+     */
     static boolean fit(Range range, long size) {
         return size >= range.required() && (range.limit() == 0 || size <= range.limit());
     }

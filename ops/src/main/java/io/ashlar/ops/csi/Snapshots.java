@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Takes, lists and deletes snapshots for the service Controller. */
+/**
+ * The Controller calls that create, list and delete snapshots.
+ */
 final class Snapshots {
 
     private static final int LONGEST_ID = 128;
@@ -51,7 +53,9 @@ final class Snapshots {
                 });
     }
 
-    /** Fails if the caller's name is that of another volume's snapshot. */
+    /**
+     * Finds a snapshot. Fails if another volume has a snapshot with this name.
+     */
     private Optional<Snapshot> find(SnapshotName name) {
         List<Snapshot> named =
                 known(cluster.snapshots().named(name.snapshot())).stream()
@@ -87,7 +91,9 @@ final class Snapshots {
         }
     }
 
-    /** Those of living volumes that are taken, and whose id fits into a message. */
+    /**
+     * The completed snapshots of existing volumes whose ids fit CSI's length limit.
+     */
     private List<Known> known(List<SnapshotRow> rows) {
         if (rows.isEmpty()) {
             return List.of();

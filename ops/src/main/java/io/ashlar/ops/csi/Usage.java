@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** How full a volume is, as its file system tells it. */
+/**
+ * Reads the size and usage of an attached volume.
+ */
 final class Usage {
 
     private static final int BYTES = 1;
@@ -18,7 +20,9 @@ final class Usage {
 
     private Usage() {}
 
-    /** Of what is to be seen at a path: of a device its size alone. */
+    /**
+     * The usage of the file system at a path, or just the size of a raw block volume.
+     */
     static List<NodeCalls.Usage> of(Path path, Path device) {
         if (!Files.isDirectory(path)) {
             return List.of(new NodeCalls.Usage(0, size(device), 0, BYTES));

@@ -39,7 +39,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Makes, grows and deletes volumes for the service Controller. */
+/**
+ * The Controller calls that create, clone, grow and delete volumes.
+ */
 final class Volumes {
 
     private static final Range ANY = new Range(0, 0);
@@ -198,7 +200,7 @@ final class Volumes {
                 source.volume()
                         .map(Volume.OfVolume::id)
                         .orElseThrow(() -> Requests.invalid("'volume_content_source' is empty"));
-        view(volume); // its absence is the caller's to hear
+        view(volume); // throws NOT_FOUND if the source is missing
         SnapshotName cut = new SnapshotName(volume, Names.ofSource(name));
         if (find(cut).isEmpty()) {
             cluster.take(cut);
@@ -207,8 +209,7 @@ final class Volumes {
     }
 
     /**
-     * Deletes the snapshot of a volume that another one began as, also one that an interrupted call
-     * left. What the new volume has from there stays until it has its own.
+     * Deletes the temporary snapshot of a clone's source volume, including one that an interrupted call left behind. Its blocks are kept until the clone has copied them.
      */
     private void forgetCut(String made, Optional<Source> source) {
         source.flatMap(Source::volume)
@@ -255,7 +256,7 @@ final class Volumes {
                 .findFirst();
     }
 
-    // ---- what becomes of them ----
+    // ---- deleting, growing and capacity ----
 
     private Done delete(OneVolume which) {
         String name = Requests.required(which.volume(), "volume_id");
@@ -265,7 +266,7 @@ final class Volumes {
                     find(name).stream()
                             .flatMap(view -> view.namedSnapshots().stream())
                             .map(row -> new SnapshotName(name, row.name()))
-                            .filter(Names::isOfSource) // nobody else knows of them
+                            .filter(Names::isOfSource) // temporary, so no caller would delete them
                             .forEach(cluster::delete);
                     try {
                         cluster.delete(name);
@@ -298,7 +299,7 @@ final class Volumes {
                                 "volume '%s' has a size of %s and cannot shrink"
                                         .formatted(name, new ByteSize(has)));
                     }
-                    cluster.grow(name, size); // also again: nodes may not have heard of it
+                    cluster.grow(name, size); // even if unchanged: nodes may not know the size yet
                     return new Expanded(size, !block);
                 });
     }
@@ -324,7 +325,9 @@ final class Volumes {
                         "");
     }
 
-    /** What devices have left that is promised to no volume yet, over the copies of a new one. */
+    /**
+     * The device capacity that is not yet provisioned, divided by the number of mirrors.
+     */
     private Capacity capacity(GetCapacity question) {
         VolumePolicy policy = policy(question.parameters());
         if (!zones.serves(question.topology())) {

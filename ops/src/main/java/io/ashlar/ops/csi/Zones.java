@@ -15,22 +15,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Topology: pods are kept in the zones that have servers. Any server serves any volume, so what
- * Kubernetes was told of a volume stays true while its mirrors move.
- *
- * @param told whether Kubernetes is told; then nothing is provisioned before nodes say where they
- *     are
+ * CSI topology, which keeps pods in the zones that have servers. Any server can serve any volume, so a volume's topology stays valid when its mirrors move.
+ * @param told whether topology is reported to Kubernetes; if so, Kubernetes provisions nothing until nodes have reported their zones
  */
 record Zones(Cluster cluster, boolean told) {
 
     private static final String KEY = "topology." + Identity.DRIVER + "/zone";
 
-    /** Of a node that is in no zone. */
+    /**
+     * The zone reported for a node without one.
+     */
     private static final String NONE = "none";
 
     private static final Pattern LABEL = Pattern.compile("\\p{Alnum}([\\w.-]{0,61}\\p{Alnum})?");
 
-    /** Where a node is: as given, or where the server of its name is. */
+    /**
+     * A node's topology: the given zone, or else the zone of the server with the same name.
+     */
     Optional<Topology> ofNode(String name, Optional<String> given) {
         return told
                 ? Optional.of(topology(given.orElseGet(() -> ofServer(name))))
@@ -45,7 +46,9 @@ record Zones(Cluster cluster, boolean told) {
                 .orElse(NONE);
     }
 
-    /** From where a new volume is to be used; empty for anywhere. */
+    /**
+     * The zones from which a new volume is accessible; empty for no restriction.
+     */
     List<Topology> ofVolume(Optional<Wanted> wanted) {
         if (!told) {
             return List.of();
@@ -60,7 +63,9 @@ record Zones(Cluster cluster, boolean told) {
         return served;
     }
 
-    /** Whether volumes can be made for a place. */
+    /**
+     * Whether volumes can be provisioned for this topology.
+     */
     boolean serves(Optional<Topology> place) {
         return !told || place.isEmpty() || served().contains(place.get());
     }

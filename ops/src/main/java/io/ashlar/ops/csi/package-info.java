@@ -1,6 +1,5 @@
 /**
- * The driver for the Container Storage Interface: volumes for Kubernetes. What the calls mean is in
- * its specification; what Ashlar makes of them, in ops/docs/kubernetes.md.
+ * The Container Storage Interface (CSI) driver, which provides volumes to Kubernetes. The CSI specification defines the calls; ops/docs/kubernetes.md describes how Ashlar implements them.
  */
 @NullMarked
 package io.ashlar.ops.csi;

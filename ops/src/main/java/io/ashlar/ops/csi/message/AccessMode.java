@@ -1,6 +1,8 @@
 package io.ashlar.ops.csi.message;
 
-/** Who may use a volume, and how. */
+/**
+ * The CSI access modes: how many nodes may use a volume, and whether they may write.
+ */
 public enum AccessMode {
     UNKNOWN,
     SINGLE_NODE_WRITER,
@@ -11,14 +13,18 @@ public enum AccessMode {
     SINGLE_NODE_SINGLE_WRITER,
     SINGLE_NODE_MULTI_WRITER;
 
-    /** Whether several nodes may have the volume at a time. */
+    /**
+     * Whether several nodes may use the volume at the same time.
+     */
     public boolean manyNodes() {
         return this == MULTI_NODE_READER_ONLY
                 || this == MULTI_NODE_SINGLE_WRITER
                 || this == MULTI_NODE_MULTI_WRITER;
     }
 
-    /** Whether nobody writes. */
+    /**
+     * Whether the mode allows no writer.
+     */
     public boolean readOnly() {
         return this == SINGLE_NODE_READER_ONLY || this == MULTI_NODE_READER_ONLY;
     }

@@ -4,27 +4,39 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the service Controller is asked, and answers. Secrets are not read: none is needed. */
+/**
+ * Requests and responses of the CSI Controller service. The driver needs no secrets, so those fields are omitted.
+ */
 public final class ControllerCalls {
 
     private ControllerCalls() {}
 
-    /** An answer without content. */
+    /**
+     * An empty response.
+     */
     public record Done() {}
 
-    /** One capability of a service: {@code ControllerServiceCapability}, also of a node's. */
+    /**
+     * {@code ControllerServiceCapability} or {@code NodeServiceCapability}.
+     */
     public record Ability(@Field(1) Optional<Type> rpc) {
 
-        /** With its number in the specification. */
+        /**
+         * The capability with this number in the specification.
+         */
         public static Ability of(int type) {
             return new Ability(Optional.of(new Type(type)));
         }
     }
 
-    /** Its number. */
+    /**
+     * The number of a capability.
+     */
     public record Type(@Field(1) int type) {}
 
-    /** {@code ControllerGetCapabilitiesResponse}, also of a node. */
+    /**
+     * {@code ControllerGetCapabilitiesResponse} or {@code NodeGetCapabilitiesResponse}.
+     */
     public record Abilities(@Field(1) List<Ability> abilities) {}
 
     /** {@code CreateVolumeRequest}. */
@@ -68,7 +80,9 @@ public final class ControllerCalls {
     /** {@code ValidateVolumeCapabilitiesResponse}. */
     public record Validated(@Field(1) Optional<Confirmed> confirmed, @Field(2) String message) {}
 
-    /** What of the question is so. */
+    /**
+     * The part of a validation request that the driver confirms.
+     */
     public record Confirmed(
             @Field(1) Map<String, String> context,
             @Field(2) List<Capability> capabilities,
@@ -80,7 +94,9 @@ public final class ControllerCalls {
     /** {@code ListVolumesResponse}. */
     public record Volumes(@Field(1) List<Known> entries, @Field(2) String next) {}
 
-    /** A volume with how it is; {@code ControllerGetVolumeResponse}, too. */
+    /**
+     * A volume and its status: a list entry, or {@code ControllerGetVolumeResponse}.
+     */
     public record Known(
             @Field(1) Optional<Volume> volume, @Field(2) Optional<Volume.Status> status) {}
 
@@ -111,7 +127,9 @@ public final class ControllerCalls {
             @Field(2) String name,
             @Field(4) Map<String, String> parameters) {}
 
-    /** {@code CreateSnapshotResponse}, an entry of a list. */
+    /**
+     * {@code CreateSnapshotResponse}, or an entry of a snapshot list.
+     */
     public record Taken(@Field(1) Optional<Snapshot> snapshot) {}
 
     /** {@code DeleteSnapshotRequest}. */

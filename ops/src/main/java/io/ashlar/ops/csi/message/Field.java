@@ -5,11 +5,15 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The number of a record's component as a field of a protobuf message. */
+/**
+ * Gives a record component its protobuf field number.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 public @interface Field {
 
-    /** The number. */
+    /**
+     * The field number.
+     */
     int value();
 }

@@ -4,12 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the service Identity is asked, and answers. */
+/**
+ * Requests and responses of the CSI Identity service.
+ */
 public final class IdentityCalls {
 
     private IdentityCalls() {}
 
-    /** A request without content. */
+    /**
+     * An empty request.
+     */
     public record Nothing() {}
 
     /** {@code GetPluginInfoResponse}. */
@@ -21,14 +25,20 @@ public final class IdentityCalls {
     /** {@code GetPluginCapabilitiesResponse}. */
     public record PluginCapabilities(@Field(1) List<PluginCapability> capabilities) {}
 
-    /** One of them. */
+    /**
+     * One plugin capability: a service or a kind of volume expansion.
+     */
     public record PluginCapability(
             @Field(1) Optional<Service> service, @Field(2) Optional<Expansion> expansion) {}
 
-    /** Which services there are: 1 Controller, 2 topology. */
+    /**
+     * A supported service: 1 for Controller, 2 for topology constraints.
+     */
     public record Service(@Field(1) int type) {}
 
-    /** When a volume may grow: 1 at any time. */
+    /**
+     * The supported volume expansion: 1 for online.
+     */
     public record Expansion(@Field(1) int type) {}
 
     /** {@code ProbeResponse}. */

@@ -17,15 +17,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Records to protobuf (proto3) and back. A component is a {@code String}, {@code boolean}, {@code
- * int}, {@code long}, an enum whose constants count from 0, an {@code Optional} record, a {@code
- * List} of records or strings, or a {@code Map} of strings.
+ * Converts records with {@link Field} annotations to and from protobuf (proto3). protobuf-java's coded streams implement the wire format; this class maps record components to fields.
+ *
+ * <p>A component is a {@code String}, {@code boolean}, {@code int}, {@code long}, an enum whose ordinals are its protobuf numbers, an {@code Optional} record, a {@code List} of records or strings, or a {@code Map} of strings.
  */
 public final class Messages {
 
     private Messages() {}
 
-    /** The bytes of a message. */
+    /**
+     * Serializes a message.
+     */
     public static byte[] encode(Record message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -41,9 +43,8 @@ public final class Messages {
     }
 
     /**
-     * A message from its bytes; fields that it does not have are skipped.
-     *
-     * @throws IllegalArgumentException if they are no message
+     * Parses a message, skipping unknown fields.
+     * @throws IllegalArgumentException if the bytes are not a valid message
      */
     public static <T extends Record> T decode(Class<T> type, byte[] bytes) {
         RecordComponent[] components = type.getRecordComponents();
@@ -61,7 +62,7 @@ public final class Messages {
             }
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "no " + type.getSimpleName() + ": " + e.getMessage(), e);
+                    "invalid " + type.getSimpleName() + ": " + e.getMessage(), e);
         }
         return make(type, components, values);
     }
@@ -99,7 +100,7 @@ public final class Messages {
         }
     }
 
-    // ---- writing: what has its default value is left out ----
+    // ---- writing: fields with default values are omitted ----
 
     private static void write(CodedOutputStream out, int number, Object value) throws IOException {
         switch (value) {
@@ -158,7 +159,7 @@ public final class Messages {
         } else if (type == Map.class) {
             return Map.of();
         }
-        throw new IllegalStateException("no field can be a " + type);
+        throw new IllegalStateException("unsupported field type: " + type);
     }
 
     private static Object value(CodedInputStream in, RecordComponent component, Object before)

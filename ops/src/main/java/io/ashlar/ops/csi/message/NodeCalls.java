@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the service Node is asked, and answers. */
+/**
+ * Requests and responses of the CSI Node service.
+ */
 public final class NodeCalls {
 
     private NodeCalls() {}
@@ -37,7 +39,9 @@ public final class NodeCalls {
     public record Usages(
             @Field(1) List<Usage> usage, @Field(2) Optional<Volume.Condition> condition) {}
 
-    /** Of a unit: 1 bytes, 2 inodes. */
+    /**
+     * {@code VolumeUsage}; the unit is 1 for bytes and 2 for inodes.
+     */
     public record Usage(
             @Field(1) long available,
             @Field(2) long total,

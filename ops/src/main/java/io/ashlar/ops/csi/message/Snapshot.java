@@ -2,7 +2,9 @@ package io.ashlar.ops.csi.message;
 
 import java.util.Optional;
 
-/** A snapshot. */
+/**
+ * The CSI {@code Snapshot} message.
+ */
 public record Snapshot(
         @Field(1) long sizeBytes,
         @Field(2) String id,

@@ -1,7 +1,5 @@
 /**
- * The messages of the Container Storage Interface, csi.v1, as values: names and numbers are those
- * of its specification, version 1.12. What Ashlar does not use is left out; receivers of protobuf
- * skip what they do not know.
+ * The messages of the Container Storage Interface (csi.v1) as records. Field numbers follow version 1.12 of the specification. Fields that Ashlar does not use are omitted, which is safe because protobuf receivers skip unknown fields.
  */
 @NullMarked
 package io.ashlar.ops.csi.message;
