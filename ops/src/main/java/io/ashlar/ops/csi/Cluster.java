@@ -12,45 +12,34 @@ import io.ashlar.metadata.api.VolumePages;
 import java.util.List;
 
 /**
- * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code StorageException}s. A method that changes something returns when the change has taken effect.
+ * The cluster operations that the CSI driver needs. Thread-safe. Refusals are {@code
+ * StorageException}s. A method that changes something returns when the change has taken effect.
  */
 public interface Cluster {
 
-    /**
-     * Queries the metadata group.
-     */
+    /** Queries the metadata group. */
     <A extends Answer> A ask(Query query, Class<A> expected);
 
-    /**
-     * Lists volumes page by page.
-     */
+    /** Lists volumes page by page. */
     default VolumePages volumes() {
         return new VolumePages(query -> ask(query, Answer.Volumes.class));
     }
 
-    /**
-     * Lists snapshots page by page.
-     */
+    /** Lists snapshots page by page. */
     default SnapshotPages snapshots() {
         return new SnapshotPages(query -> ask(query, Answer.Snapshots.class));
     }
 
-    /**
-     * Submits a command to the metadata group.
-     */
+    /** Submits a command to the metadata group. */
     <A extends Answer> A submit(Command command, Class<A> expected);
 
-    /**
-     * Grows a volume to the given size in bytes.
-     */
+    /** Grows a volume to the given size in bytes. */
     void grow(String volume, long bytes);
 
     /** Takes a snapshot. */
     void take(SnapshotName name);
 
-    /**
-     * Deletes a snapshot; does nothing if it does not exist.
-     */
+    /** Deletes a snapshot; does nothing if it does not exist. */
     default void delete(SnapshotName name) {
         try {
             submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class);
@@ -61,23 +50,18 @@ public interface Cluster {
         }
     }
 
-    /**
-     * Deletes a volume; fails with {@code IN_USE} if a client is attached.
-     */
+    /** Deletes a volume; fails with {@code IN_USE} if a client is attached. */
     void delete(String volume);
 
     /**
-     * Waits until a server serves this export. By then, every node that may no longer use the volume is fenced.
+     * Waits until a server serves this export. By then, every node that may no longer use the
+     * volume is fenced.
      */
     void awaitServed(String volume, String export);
 
-    /**
-     * Waits until the volume's coordinator knows the current publications, or is gone.
-     */
+    /** Waits until the volume's coordinator knows the current publications, or is gone. */
     void awaitHeard(String volume);
 
-    /**
-     * The NBD addresses for a volume, in order of preference.
-     */
+    /** The NBD addresses for a volume, in order of preference. */
     List<HostPort> servers(String volume);
 }

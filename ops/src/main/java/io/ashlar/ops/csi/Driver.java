@@ -6,36 +6,22 @@ import io.ashlar.ops.csi.message.IdentityCalls.Nothing;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/**
- * The CSI driver: serves the Identity, Controller and Node services on a Unix socket.
- */
+/** The CSI driver: serves the Identity, Controller and Node services on a Unix socket. */
 public final class Driver implements AutoCloseable {
 
-    /**
-     * Which services the driver provides.
-     */
+    /** Which services the driver provides. */
     public enum Mode {
-        /**
-         * The Controller service, which creates and deletes volumes. One runs per cluster.
-         */
+        /** The Controller service, which creates and deletes volumes. One runs per cluster. */
         CONTROLLER,
-        /**
-         * The Node service, which attaches and mounts volumes. One runs on each node.
-         */
+        /** The Node service, which attaches and mounts volumes. One runs on each node. */
         NODE,
-        /**
-         * Both services.
-         */
+        /** Both services. */
         ALL
     }
 
-    /**
-     * How a node attaches volumes as block devices.
-     */
+    /** How a node attaches volumes as block devices. */
     public enum Way {
-        /**
-         * With the kernel's NBD driver.
-         */
+        /** With the kernel's NBD driver. */
         KERNEL,
         /**
          * With qemu-storage-daemon and a loop device, for nodes without the kernel's NBD driver.
@@ -45,6 +31,7 @@ public final class Driver implements AutoCloseable {
 
     /**
      * The options of the Node service.
+     *
      * @param name the node's name, unique in the cluster
      * @param zone the node's zone; if empty, the zone of the server with the same name
      * @param way how volumes are attached
@@ -62,15 +49,14 @@ public final class Driver implements AutoCloseable {
         this.disks = disks;
     }
 
-    /**
-     * The CSI node id for a node name. Volumes are published to this id.
-     */
+    /** The CSI node id for a node name. Volumes are published to this id. */
     public static String nodeId(String name) {
         return Publishing.NODE + name;
     }
 
     /**
      * Starts the driver, which serves until it is closed.
+     *
      * @param keys wrap the keys of new encrypted volumes
      * @param topology whether to report zones to Kubernetes
      */
@@ -86,15 +72,15 @@ public final class Driver implements AutoCloseable {
         Methods methods = new Methods();
         new Identity(cluster, mode != Mode.NODE, zones).addTo(methods);
         if (mode != Mode.NODE) {
-            OneAtATime turns = new OneAtATime();
-            new Volumes(cluster, zones, keys, turns).addTo(methods);
-            new Publishing(cluster, turns).addTo(methods);
-            new Snapshots(cluster, turns).addTo(methods);
+            OperationLocks locks = new OperationLocks();
+            new Volumes(cluster, zones, keys, locks).addTo(methods);
+            new Publishing(cluster, locks).addTo(methods);
+            new Snapshots(cluster, locks).addTo(methods);
             new Listing(cluster).addTo(methods);
             methods.add(
                     "Controller/ControllerGetCapabilities",
                     Nothing.class,
-                    _ -> Abilities.ofController());
+                    _ -> ServiceCapabilities.ofController());
         }
         Optional<Disks> disks = Optional.empty();
         if (mode != Mode.CONTROLLER) {
@@ -107,19 +93,17 @@ public final class Driver implements AutoCloseable {
                                                 options.notes(),
                                                 volume -> cluster.servers(volume).getFirst());
                             });
-            Node.Place place =
-                    new Node.Place(
+            Node.Description description =
+                    new Node.Description(
                             nodeId(options.name()),
                             options.mostVolumes(),
                             () -> zones.ofNode(options.name(), options.zone()));
-            new Node(place, cluster, disks.get()).addTo(methods);
+            new Node(description, cluster, disks.get()).addTo(methods);
         }
         return new Driver(rpc.serve(socket, methods), disks);
     }
 
-    /**
-     * Stops serving. Attached volumes stay attached.
-     */
+    /** Stops serving. Attached volumes stay attached. */
     @Override
     public void close() {
         server.close();

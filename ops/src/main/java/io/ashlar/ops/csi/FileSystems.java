@@ -12,9 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Creates, mounts and grows file systems by running their standard tools.
- */
+/** Creates, mounts and grows file systems by running their standard tools. */
 final class FileSystems {
 
     private static final String XFS = "xfs";
@@ -29,11 +27,9 @@ final class FileSystems {
 
     private FileSystems() {}
 
-    /**
-     * Formats a blank device, or checks and repairs its existing file system.
-     */
+    /** Formats a blank device, or checks and repairs its existing file system. */
     static void prepare(Path device, String type) {
-        String has = on(device);
+        String has = detectType(device);
         if (has.isEmpty()) {
             make(device, type);
         } else if (!has.equals(type)) {
@@ -46,7 +42,7 @@ final class FileSystems {
     }
 
     private static void make(Path device, String type) {
-        if (!Blank.is(device)) {
+        if (!BlankCheck.isBlank(device)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
                     "the volume contains data but no known file system; refusing to format it");
@@ -59,9 +55,7 @@ final class FileSystems {
         }
     }
 
-    /**
-     * Repairs errors that need no confirmation. This is quick on a clean file system.
-     */
+    /** Repairs errors that need no confirmation. This is quick on a clean file system. */
     private static void repair(Path device) {
         Tool.Ended checked = E2FSCK.end("-p", device.toString());
         if ((checked.code() & ERRORS_LEFT) != 0) {
@@ -69,10 +63,8 @@ final class FileSystems {
         }
     }
 
-    /**
-     * The type of content that blkid finds on a device; empty if it finds no signature.
-     */
-    private static String on(Path device) {
+    /** The type of content that blkid finds on a device; empty if it finds no signature. */
+    private static String detectType(Path device) {
         Tool.Ended found =
                 BLKID.end("--probe", "--output", "value", "--match-tag", "TYPE", device.toString());
         if (found.code() == NOTHING_FOUND) {
@@ -84,9 +76,7 @@ final class FileSystems {
         return type.isEmpty() ? "a partition table" : type;
     }
 
-    /**
-     * Mounts a device, creating the mount point if necessary.
-     */
+    /** Mounts a device, creating the mount point if necessary. */
     static void mount(Path device, Path at, String type, List<String> flags, boolean readOnly) {
         List<String> options = new ArrayList<>(flags);
         if (type.equals(XFS)) {
@@ -96,44 +86,40 @@ final class FileSystems {
             options.add("ro");
         }
         directory(at);
-        List<String> words = new ArrayList<>(List.of("-t", type));
+        List<String> arguments = new ArrayList<>(List.of("-t", type));
         if (!options.isEmpty()) {
-            words.addAll(List.of("-o", String.join(",", options)));
+            arguments.addAll(List.of("-o", String.join(",", options)));
         }
-        words.addAll(List.of(device.toString(), at.toString()));
-        Tool.Ended mounted = MOUNT.end(words.toArray(String[]::new));
+        arguments.addAll(List.of(device.toString(), at.toString()));
+        Tool.Ended mounted = MOUNT.end(arguments.toArray(String[]::new));
         if (mounted.code() != 0) {
-            throw readOnly ? unreadable(mounted) : mounted.failure("mount");
+            throw readOnly ? readOnlyMountFailure(mounted) : mounted.failure("mount");
         }
     }
 
     /**
-     * Explains a failed read-only mount. A clone of a mounted file system has a dirty journal, which cannot be replayed on a read-only device. Without the replay, files would be missing or torn.
+     * Explains a failed read-only mount. A clone of a mounted file system has a dirty journal,
+     * which cannot be replayed on a read-only device. Without the replay, files would be missing or
+     * torn.
      */
-    private static StorageException unreadable(Tool.Ended mounted) {
+    private static StorageException readOnlyMountFailure(Tool.Ended mounted) {
         return new StorageException(
                 ErrorCode.READ_ONLY,
                 "%s; if the volume is a clone of a mounted file system, mount it read-write once to replay its journal"
                         .formatted(mounted.failure("mount").getMessage()));
     }
 
-    /**
-     * Flushes a mounted file system to its device.
-     */
+    /** Flushes a mounted file system to its device. */
     static void sync(Path at) {
         SYNC.run("--file-system", at.toString());
     }
 
-    /**
-     * Flushes the data that was written directly to a block device.
-     */
+    /** Flushes the data that was written directly to a block device. */
     static void syncDevice(Path device) {
         SYNC.run(device.toString());
     }
 
-    /**
-     * Grows a mounted file system to the size of its device, if it is smaller.
-     */
+    /** Grows a mounted file system to the size of its device, if it is smaller. */
     static void grow(Path device, Path at, String type) {
         if (type.equals(XFS)) {
             new Tool("xfs_growfs", "xfsprogs").run("-d", at.toString());
@@ -142,9 +128,7 @@ final class FileSystems {
         }
     }
 
-    /**
-     * Bind-mounts a directory or a device node.
-     */
+    /** Bind-mounts a directory or a device node. */
     static void bind(Path from, Path at, boolean readOnly) {
         if (Files.isDirectory(from)) {
             directory(at);
@@ -161,9 +145,7 @@ final class FileSystems {
         }
     }
 
-    /**
-     * Unmounts everything at a path, and deletes the mount point if it is empty.
-     */
+    /** Unmounts everything at a path, and deletes the mount point if it is empty. */
     static void clear(Path at) {
         while (MountTable.read().at(at).isPresent()) {
             UNMOUNT.run(at.toString());
@@ -173,16 +155,15 @@ final class FileSystems {
                 Files.delete(at);
             }
         } catch (DirectoryNotEmptyException e) {
-            throw new StorageException(ErrorCode.IN_USE, at + " is not empty; refusing to delete it", e);
+            throw new StorageException(
+                    ErrorCode.IN_USE, at + " is not empty; refusing to delete it", e);
         } catch (IOException e) {
             throw failure(at, e);
         }
     }
 
-    /**
-     * Lazily unmounts a file system that may be in use but can no longer be written.
-     */
-    static void abandon(Path at) {
+    /** Lazily unmounts a file system that may be in use but can no longer be written. */
+    static void unmountLazily(Path at) {
         UNMOUNT.run("--lazy", at.toString());
     }
 
@@ -204,9 +185,7 @@ final class FileSystems {
         }
     }
 
-    /**
-     * Wraps an I/O error with the path that it concerns.
-     */
+    /** Wraps an I/O error with the path that it concerns. */
     static StorageException failure(Path at, IOException e) {
         return new StorageException(ErrorCode.IO, at + ": " + Reason.of(e), e);
     }

@@ -22,16 +22,16 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Attaches volumes on machines without the kernel's NBD driver. qemu-storage-daemon exports the volume as a FUSE file, and a loop device turns that file into a block device. Each attached volume has a state directory with its export name, device and process id.
+ * Attaches volumes on machines without the kernel's NBD driver. qemu-storage-daemon exports the
+ * volume as a FUSE file, and a loop device turns that file into a block device. Each attached
+ * volume has a state directory with its export name, device and process id.
  */
 final class FuseDisks implements Disks {
 
-    private static final Duration END = Duration.ofSeconds(10);
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /**
-     * How long qemu waits for its server to restart at the same address.
-     */
+    /** How long qemu waits for its server to restart at the same address. */
     private static final int RECONNECT_SECONDS = 60;
 
     private static final Tool DAEMON = new Tool("qemu-storage-daemon", "qemu-system-common");
@@ -42,6 +42,7 @@ final class FuseDisks implements Disks {
 
     /**
      * Keeps the state of attached volumes under {@code directory}.
+     *
      * @param server gives the server to attach a volume to
      */
     FuseDisks(Path directory, Function<String, HostPort> server) {
@@ -49,9 +50,7 @@ final class FuseDisks implements Disks {
         this.server = server;
     }
 
-    /**
-     * The state directory of a volume. The name is untrusted and must not escape the parent.
-     */
+    /** The state directory of a volume. The name is untrusted and must not escape the parent. */
     private Path of(String volume) {
         if (volume.contains("/") || volume.startsWith(".")) {
             throw new StorageException(ErrorCode.NOT_FOUND, "no volume '" + volume + "'");
@@ -59,28 +58,28 @@ final class FuseDisks implements Disks {
         return directory.resolve(volume);
     }
 
-    private static Path file(Path notes) {
-        return notes.resolve("disk");
+    private static Path file(Path stateDir) {
+        return stateDir.resolve("disk");
     }
 
     @Override
     public Path attach(String volume, String export, boolean readOnly) {
-        Path notes = of(volume);
+        Path stateDir = of(volume);
         detach(volume); // clean up after an earlier attempt
         HostPort address = server.apply(volume);
         try {
-            Files.createDirectories(notes);
-            Files.createFile(file(notes));
+            Files.createDirectories(stateDir);
+            Files.createFile(file(stateDir));
         } catch (IOException e) {
-            throw FileSystems.failure(notes, e);
+            throw FileSystems.failure(stateDir, e);
         }
-        write(notes, "export", export);
+        write(stateDir, "export", export);
         DAEMON.run(
                 "--daemonize",
                 "--pidfile",
-                notes.resolve("pid").toString(),
+                stateDir.resolve("pid").toString(),
                 "--chardev",
-                "socket,id=monitor,server=on,wait=off,path=" + notes.resolve("monitor"),
+                "socket,id=monitor,server=on,wait=off,path=" + stateDir.resolve("monitor"),
                 "--monitor",
                 "chardev=monitor",
                 "--blockdev",
@@ -95,104 +94,102 @@ final class FuseDisks implements Disks {
                                 readOnly ? "on" : "off"),
                 "--export",
                 "fuse,id=disk,node-name=disk,allow-other=off,mountpoint=%s,writable=%s"
-                        .formatted(file(notes), readOnly ? "off" : "on"));
-        List<String> loop = new ArrayList<>(List.of("--find", "--show", file(notes).toString()));
+                        .formatted(file(stateDir), readOnly ? "off" : "on"));
+        List<String> loop = new ArrayList<>(List.of("--find", "--show", file(stateDir).toString()));
         if (readOnly) {
             loop.addFirst("--read-only");
         }
         String device = LOSETUP.run(loop.toArray(String[]::new)).strip();
-        write(notes, "device", device);
+        write(stateDir, "device", device);
         return Path.of(device);
     }
 
-    private static void write(Path notes, String what, String text) {
+    private static void write(Path stateDir, String what, String text) {
         try {
-            Files.writeString(notes.resolve(what), text);
+            Files.writeString(stateDir.resolve(what), text);
         } catch (IOException e) {
-            throw FileSystems.failure(notes, e);
+            throw FileSystems.failure(stateDir, e);
         }
     }
 
-    private static Optional<String> read(Path notes, String what) {
+    private static Optional<String> read(Path stateDir, String what) {
         try {
-            return Files.exists(notes.resolve(what))
-                    ? Optional.of(Files.readString(notes.resolve(what)).strip())
+            return Files.exists(stateDir.resolve(what))
+                    ? Optional.of(Files.readString(stateDir.resolve(what)).strip())
                     : Optional.empty();
         } catch (IOException e) {
-            throw FileSystems.failure(notes, e);
+            throw FileSystems.failure(stateDir, e);
         }
     }
 
     @Override
     public Optional<Disk> find(String volume) {
-        Path notes = of(volume);
-        return loop(notes).map(device -> new Disk(device, read(notes, "export").orElseThrow()));
+        Path stateDir = of(volume);
+        return loop(stateDir)
+                .map(device -> new Disk(device, read(stateDir, "export").orElseThrow()));
     }
 
     /**
-     * The volume's loop device, if it still exists. After the daemon has exited, losetup shows {@code /} as the backing file.
+     * The volume's loop device, if it still exists. After the daemon has exited, losetup shows
+     * {@code /} as the backing file.
      */
-    private static Optional<Path> loop(Path notes) {
-        return read(notes, "device")
+    private static Optional<Path> loop(Path stateDir) {
+        return read(stateDir, "device")
                 .filter(device ->
                         LOSETUP.run("--noheadings", "--raw", "--output", "NAME,BACK-FILE", "--list")
                                 .lines()
                                 .anyMatch(line ->
                                         line.equals(device + " /")
-                                                || line.startsWith(device + " " + file(notes))))
+                                                || line.startsWith(device + " " + file(stateDir))))
                 .map(Path::of);
     }
 
     @Override
     public void detach(String volume) {
-        Path notes = of(volume);
-        if (!Files.exists(notes)) {
+        Path stateDir = of(volume);
+        if (!Files.exists(stateDir)) {
             return;
         }
-        Optional<Path> loop = loop(notes);
-        end(notes);
+        Optional<Path> loop = loop(stateDir);
+        stopDaemon(stateDir);
         loop.ifPresent(device -> LOSETUP.run("--detach", device.toString()));
-        if (MountTable.read().at(file(notes)).isPresent()) {
-            FileSystems.abandon(file(notes)); // the daemon was killed and left its mount
+        if (MountTable.read().at(file(stateDir)).isPresent()) {
+            FileSystems.unmountLazily(file(stateDir)); // the daemon was killed and left its mount
         }
         try {
-            FileTree.delete(notes);
+            FileTree.delete(stateDir);
         } catch (IOException e) {
-            throw FileSystems.failure(notes, e);
+            throw FileSystems.failure(stateDir, e);
         }
     }
 
-    /**
-     * Stops the daemon. This comes first in a detach, so that blocked requests fail.
-     */
-    private static void end(Path notes) {
+    /** Stops the daemon. This comes first in a detach, so that blocked requests fail. */
+    private static void stopDaemon(Path stateDir) {
         Optional<ProcessHandle> daemon =
-                read(notes, "pid")
+                read(stateDir, "pid")
                         .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)))
-                        .filter(process -> isDaemonOf(process, notes));
+                        .filter(process -> isDaemonOf(process, stateDir));
         if (daemon.isEmpty()) {
             return;
         }
         daemon.get().destroy();
         try {
-            daemon.get().onExit().get(END.toMillis(), TimeUnit.MILLISECONDS);
+            daemon.get().onExit().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             daemon.get().destroyForcibly();
             daemon.get().onExit().join(); // it was blocked waiting for a server
         } catch (ExecutionException e) {
-            throw new StorageException(ErrorCode.IO, notes + ": " + Reason.of(e), e);
+            throw new StorageException(ErrorCode.IO, stateDir + ": " + Reason.of(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /**
-     * Guards against reuse of the process id.
-     */
-    private static boolean isDaemonOf(ProcessHandle process, Path notes) {
+    /** Guards against reuse of the process id. */
+    private static boolean isDaemonOf(ProcessHandle process, Path stateDir) {
         try {
             return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))
-                    .contains(notes.resolve("pid").toString());
+                    .contains(stateDir.resolve("pid").toString());
         } catch (IOException e) {
             return false; // the process has exited
         }
@@ -200,9 +197,9 @@ final class FuseDisks implements Disks {
 
     @Override
     public void grow(String volume, long bytes) {
-        Path notes = of(volume);
+        Path stateDir = of(volume);
         Path device = find(volume).orElseThrow().device();
-        try (Qmp monitor = Qmp.connect(notes.resolve("monitor"))) {
+        try (Qmp monitor = Qmp.connect(stateDir.resolve("monitor"))) {
             await(
                     device,
                     () -> {
@@ -222,24 +219,22 @@ final class FuseDisks implements Disks {
         await(
                 device,
                 () ->
-                        size(file(notes)) < bytes
+                        size(file(stateDir)) < bytes
                                 ? Optional.of("the size has not changed yet")
                                 : Optional.empty());
         LOSETUP.run("--set-capacity", device.toString());
     }
 
-    /**
-     * Retries until the attempt returns no error message, for up to 10 seconds.
-     */
+    /** Retries until the attempt returns no error message, for up to 10 seconds. */
     private static void await(Path device, Supplier<Optional<String>> attempt) {
         long begun = System.nanoTime();
-        Optional<String> flaw = attempt.get();
-        while (flaw.isPresent()) {
-            if (System.nanoTime() - begun > END.toNanos()) {
-                throw new StorageException(ErrorCode.UNAVAILABLE, device + ": " + flaw.get());
+        Optional<String> problem = attempt.get();
+        while (problem.isPresent()) {
+            if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
+                throw new StorageException(ErrorCode.UNAVAILABLE, device + ": " + problem.get());
             }
-            LockSupport.parkNanos(LOOK.toNanos());
-            flaw = attempt.get();
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            problem = attempt.get();
         }
     }
 

@@ -17,14 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The CSI Identity service: the driver's name, capabilities and readiness.
- */
+/** The CSI Identity service: the driver's name, capabilities and readiness. */
 final class Identity {
 
-    /**
-     * The name under which Kubernetes knows the driver.
-     */
+    /** The name under which Kubernetes knows the driver. */
     static final String DRIVER = "csi.ashlar.io";
 
     private static final int CONTROLLER = 1;
@@ -35,7 +31,6 @@ final class Identity {
     private final boolean controller;
     private final Zones zones;
 
-    
     Identity(Cluster cluster, boolean controller, Zones zones) {
         this.zones = zones;
         this.cluster = cluster;
@@ -57,7 +52,7 @@ final class Identity {
         if (controller) {
             all.add(service(CONTROLLER));
         }
-        if (zones.told()) {
+        if (zones.enabled()) {
             all.add(service(TOPOLOGY));
         }
         all.add(new PluginCapability(Optional.empty(), Optional.of(new Expansion(ONLINE))));
@@ -69,7 +64,8 @@ final class Identity {
     }
 
     /**
-     * Reports "not ready" rather than an error while the metadata group is unreachable, because restarting the driver would not help.
+     * Reports "not ready" rather than an error while the metadata group is unreachable, because
+     * restarting the driver would not help.
      */
     private Ready ready() {
         return new Ready(Optional.of(new Flag(answers())));

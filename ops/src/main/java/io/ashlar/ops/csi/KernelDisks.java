@@ -20,31 +20,28 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Attaches volumes with the kernel's NBD driver. Each device has a thread that replaces its failed connections. The devices outlive this process, and the next process takes them over.
+ * Attaches volumes with the kernel's NBD driver. Each device has a thread that replaces its failed
+ * connections. The devices outlive this process, and the next process takes them over.
  */
 final class KernelDisks implements Disks {
 
-    /**
-     * The backend identifier that the kernel stores for a device: export name and volume id.
-     */
+    /** The backend identifier that the kernel stores for a device: export name and volume id. */
     private static final Pattern IDENTITY = Pattern.compile("ashlar:(.+:\\d+):\\d+");
 
-    private static final int MOST_DEVICES = 1024;
-    private static final Duration REQUEST = Duration.ofSeconds(5);
-    private static final Duration DEAD = Duration.ofMinutes(5);
-    private static final Duration GROWTH = Duration.ofSeconds(20);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final int MAX_DEVICES = 1024;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DEAD_CONNECTION_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration RESIZE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final Function<String, List<HostPort>> servers;
 
-    /**
-     * Takes over the devices that are already attached.
-     */
+    /** Takes over the devices that are already attached. */
     KernelDisks(Function<String, List<HostPort>> servers) {
         this.servers = servers;
-        for (int i = 0; i < MOST_DEVICES; i++) {
+        for (int i = 0; i < MAX_DEVICES; i++) {
             NbdDevice device = new NbdDevice(i);
-            export(device).ifPresent(name -> keeper(device, name).start());
+            export(device).ifPresent(name -> monitor(device, name).start());
         }
     }
 
@@ -55,8 +52,8 @@ final class KernelDisks implements Disks {
                 .flatMap(found -> PublishedName.of(found.group(1)));
     }
 
-    private DiskKeeper keeper(NbdDevice device, PublishedName name) {
-        return new DiskKeeper(
+    private DeviceMonitor monitor(NbdDevice device, PublishedName name) {
+        return new DeviceMonitor(
                 device,
                 () -> export(device).equals(Optional.of(name)) && Attachment.living(device),
                 () -> make(device, name));
@@ -64,7 +61,8 @@ final class KernelDisks implements Disks {
 
     private Attachment make(NbdDevice device, PublishedName name) {
         return Attachment.make(
-                new Attachment.Wish(name.toString(), device, 1, REQUEST, DEAD),
+                new Attachment.Wish(
+                        name.toString(), device, 1, REQUEST_TIMEOUT, DEAD_CONNECTION_TIMEOUT),
                 () -> servers.apply(name.volume()));
     }
 
@@ -74,12 +72,16 @@ final class KernelDisks implements Disks {
                 PublishedName.of(export)
                         .orElseThrow(() ->
                                 new StorageException(
-                                        ErrorCode.INVALID, "'" + export + "' is not the export name of a published volume"));
-        for (int i = 0; i < MOST_DEVICES; i++) {
+                                        ErrorCode.INVALID,
+                                        "'"
+                                                + export
+                                                + "' is not the export name of a published"
+                                                + " volume"));
+        for (int i = 0; i < MAX_DEVICES; i++) {
             NbdDevice device = new NbdDevice(i);
             if (device.identity().isEmpty()) {
                 try {
-                    keeper(device, name).start(make(device, name));
+                    monitor(device, name).start(make(device, name));
                     if (readOnly) {
                         new Tool("blockdev", "util-linux").run("--setro", device.toString());
                     }
@@ -94,16 +96,15 @@ final class KernelDisks implements Disks {
         throw new StorageException(ErrorCode.NO_SPACE, "all devices /dev/nbdN are in use");
     }
 
-    /**
-     * A device and the export name under which it is attached.
-     */
+    /** A device and the export name under which it is attached. */
     private record Attached(NbdDevice device, PublishedName name) {}
 
     /**
-     * The devices of a volume. A device that was detached while open keeps its identifier, and is excluded.
+     * The devices of a volume. A device that was detached while open keeps its identifier, and is
+     * excluded.
      */
     private static Stream<Attached> attached(String volume) {
-        return IntStream.range(0, MOST_DEVICES)
+        return IntStream.range(0, MAX_DEVICES)
                 .mapToObj(NbdDevice::new)
                 .flatMap(device -> export(device).map(name -> new Attached(device, name)).stream())
                 .filter(disk -> disk.name().volume().equals(volume))
@@ -127,11 +128,11 @@ final class KernelDisks implements Disks {
         Path device = find(volume).orElseThrow().device();
         long begun = System.nanoTime();
         while (Usage.size(device) < bytes) {
-            if (System.nanoTime() - begun > GROWTH.toNanos()) {
+            if (System.nanoTime() - begun > RESIZE_TIMEOUT.toNanos()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE, device + " does not have its new size yet");
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 

@@ -18,14 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The Controller calls that list volumes and report their condition.
- */
+/** The Controller calls that list volumes and report their condition. */
 final class Listing {
 
-    /**
-     * Prefix of a page token, which continues with the name of the last volume returned.
-     */
+    /** Prefix of a page token, which continues with the name of the last volume returned. */
     private static final String AFTER = "after:";
 
     private final Cluster cluster;
@@ -39,15 +35,15 @@ final class Listing {
         methods.add("Controller/ControllerGetVolume", OneVolume.class, this::get);
     }
 
-    private Volumes list(ListVolumes question) {
-        if (question.most() < 0) {
+    private Volumes list(ListVolumes request) {
+        if (request.most() < 0) {
             throw Requests.invalid("'max_entries' must not be negative");
         }
         Answer.Volumes page =
                 cluster.volumes()
                         .all(
                                 true,
-                                VolumeSelection.ALL.after(place(question.from()), question.most()));
+                                VolumeSelection.ALL.after(place(request.from()), request.most()));
         List<Known> known = new ArrayList<>();
         for (int i = 0; i < page.volumes().size(); i++) {
             known.add(known(page.volumes().get(i), page.healthOf(i)));
@@ -57,15 +53,16 @@ final class Listing {
 
     private static String place(String token) {
         if (!token.isEmpty() && !token.startsWith(AFTER)) {
-            throw new CallFailure(
-                    Status.ABORTED, "invalid 'starting_token'; restart the listing");
+            throw new CallFailure(Status.ABORTED, "invalid 'starting_token'; restart the listing");
         }
         return token.isEmpty() ? "" : token.substring(AFTER.length());
     }
 
     private Known get(OneVolume which) {
         String name = Requests.required(which.volume(), "volume_id");
-        cluster.ask(new Query.ShowVolume(name), Answer.Volume.class); // throws NOT_FOUND if it is missing
+        cluster.ask(
+                new Query.ShowVolume(name),
+                Answer.Volume.class); // throws NOT_FOUND if it is missing
         Answer.Volumes found = cluster.volumes().all(true, VolumeSelection.named(name));
         return known(found.volumes().getFirst(), found.healthOf(0));
     }

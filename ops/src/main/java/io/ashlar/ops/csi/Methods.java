@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Dispatches gRPC calls by method name, and maps error codes to gRPC status codes. One thread adds all methods; after that any thread may call them.
+ * Dispatches gRPC calls by method name, and maps error codes to gRPC status codes. One thread adds
+ * all methods; after that any thread may call them.
  */
 final class Methods implements Rpc.Service {
 

@@ -10,28 +10,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * The mount table of this process, parsed from mountinfo (see proc(5)).
- */
+/** The mount table of this process, parsed from mountinfo (see proc(5)). */
 record MountTable(List<Mounted> rows) {
 
     /**
      * One mount.
-     * @param root the mounted directory within the file system; for a bind-mounted device node, its name
+     *
+     * @param root the mounted directory within the file system; for a bind-mounted device node, its
+     *     name
      * @param source the device that holds the file system
      */
     record Mounted(Path at, String root, boolean readOnly, String fsType, String source) {
 
-        /**
-         * Whether this mounts the device's file system or its device node.
-         */
-        boolean shows(Path device) {
+        /** Whether this mounts the device's file system or its device node. */
+        boolean isOf(Path device) {
             return source.equals(device.toString()) || isNode(device);
         }
 
-        /**
-         * Whether this is a bind mount of the device node.
-         */
+        /** Whether this is a bind mount of the device node. */
         boolean isNode(Path device) {
             return fsType.endsWith("tmpfs") && root.equals("/" + device.getFileName());
         }
@@ -61,21 +57,19 @@ record MountTable(List<Mounted> rows) {
      * Parses a line such as {@code 36 35 98:0 /root /at rw,noatime master:1 - ext3 /dev/root rw}.
      */
     private static Mounted row(String line) {
-        String[] words = line.split(" ", -1);
-        int dash = Arrays.asList(words).indexOf("-");
+        String[] fields = line.split(" ", -1);
+        int dash = Arrays.asList(fields).indexOf("-");
         return new Mounted(
-                Path.of(plain(words[4])),
-                plain(words[3]),
-                Arrays.asList(words[5].split(",", -1)).contains("ro"),
-                words[dash + 1],
-                plain(words[dash + 2]));
+                Path.of(unescape(fields[4])),
+                unescape(fields[3]),
+                Arrays.asList(fields[5].split(",", -1)).contains("ro"),
+                fields[dash + 1],
+                unescape(fields[dash + 2]));
     }
 
-    /**
-     * Decodes octal escapes, which mountinfo uses for white space.
-     */
-    private static String plain(String word) {
-        return OCTAL.matcher(word)
+    /** Decodes octal escapes, which mountinfo uses for white space. */
+    private static String unescape(String field) {
+        return OCTAL.matcher(field)
                 .replaceAll(found ->
                         java.util.regex.Matcher.quoteReplacement(
                                 Character.toString(Integer.parseInt(found.group(1), 8))));
@@ -86,10 +80,8 @@ record MountTable(List<Mounted> rows) {
         return rows.stream().filter(row -> row.at().equals(path)).reduce((_, later) -> later);
     }
 
-    /**
-     * All mount points of a device's file system or device node.
-     */
-    List<Path> showing(Path device) {
-        return rows.stream().filter(row -> row.shows(device)).map(Mounted::at).toList();
+    /** All mount points of a device's file system or device node. */
+    List<Path> mountPointsOf(Path device) {
+        return rows.stream().filter(row -> row.isOf(device)).map(Mounted::at).toList();
     }
 }

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Maps the caller's names to valid Ashlar names, which also serve as CSI ids. A name has at most 63 characters, so {@code VOLUME@SNAPSHOT} fits CSI's limit of 128 bytes. The names that Kubernetes generates are valid and stay unchanged; invalid names are hashed.
+ * Maps the caller's names to valid Ashlar names, which also serve as CSI ids. A name has at most 63
+ * characters, so {@code VOLUME@SNAPSHOT} fits CSI's limit of 128 bytes. The names that Kubernetes
+ * generates are valid and stay unchanged; invalid names are hashed.
  */
 final class Names {
 
@@ -18,23 +20,17 @@ final class Names {
 
     private Names() {}
 
-    /**
-     * The Ashlar name for a caller's name. The mapping is deterministic.
-     */
+    /** The Ashlar name for a caller's name. The mapping is deterministic. */
     static String of(String wanted) {
         return PLAIN.matcher(wanted).matches() ? wanted : "csi-" + digest(wanted);
     }
 
-    /**
-     * The name of the temporary snapshot from which a volume is cloned.
-     */
+    /** The name of the temporary snapshot from which a volume is cloned. */
     static String ofSource(String clone) {
         return OF_SOURCE + digest(clone);
     }
 
-    /**
-     * Whether this is such a temporary snapshot.
-     */
+    /** Whether this is such a temporary snapshot. */
     static boolean isOfSource(SnapshotName name) {
         return name.snapshot().startsWith(OF_SOURCE);
     }
@@ -43,9 +39,7 @@ final class Names {
         return Sha256.hex(text.getBytes(StandardCharsets.UTF_8)).substring(0, 2 * DIGEST_BYTES);
     }
 
-    /**
-     * Parses a CSI snapshot id.
-     */
+    /** Parses a CSI snapshot id. */
     static SnapshotName snapshot(String id) {
         return SnapshotName.of(id)
                 .orElseThrow(() ->

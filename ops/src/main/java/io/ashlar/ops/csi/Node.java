@@ -34,31 +34,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CSI Node service. Staging attaches a volume and, unless it is a raw block volume, mounts it at the staging path. Publishing bind-mounts it at the workload's path.
+ * The CSI Node service. Staging attaches a volume and, unless it is a raw block volume, mounts it
+ * at the staging path. Publishing bind-mounts it at the workload's path.
  */
 final class Node {
 
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final String USUAL_TYPE = "ext4";
+    private static final String DEFAULT_FS_TYPE = "ext4";
 
     /**
      * The properties of this node.
+     *
      * @param mostVolumes the maximum number of attached volumes; 0 for no limit
      */
-    record Place(String id, long mostVolumes, Supplier<Optional<Topology>> topology) {}
+    record Description(String id, long mostVolumes, Supplier<Optional<Topology>> topology) {}
 
-    private final Place here;
+    private final Description here;
     private final Cluster cluster;
     private final Disks disks;
-    private final OneAtATime turns = new OneAtATime();
+    private final OperationLocks locks = new OperationLocks();
 
-    /**
-     * Volumes whose final sync has failed and whose failure was already reported to the caller.
-     */
+    /** Volumes whose final sync has failed and whose failure was already reported to the caller. */
     private final Set<String> knownLost = ConcurrentHashMap.newKeySet();
 
-    Node(Place here, Cluster cluster, Disks disks) {
+    Node(Description here, Cluster cluster, Disks disks) {
         this.here = here;
         this.cluster = cluster;
         this.disks = disks;
@@ -66,7 +66,7 @@ final class Node {
 
     void addTo(Methods methods) {
         methods.add("Node/NodeGetInfo", Nothing.class, _ -> info());
-        methods.add("Node/NodeGetCapabilities", Nothing.class, _ -> Abilities.ofNode());
+        methods.add("Node/NodeGetCapabilities", Nothing.class, _ -> ServiceCapabilities.ofNode());
         methods.add("Node/NodeStageVolume", Stage.class, this::stage);
         methods.add("Node/NodeUnstageVolume", Leave.class, this::unstage);
         methods.add("Node/NodePublishVolume", Publish.class, this::publish);
@@ -83,32 +83,33 @@ final class Node {
         return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view().volume();
     }
 
-    private static String type(Capability use) {
-        return use.mount()
+    private static String type(Capability capability) {
+        return capability
+                .mount()
                 .map(Capability.Mount::fsType)
                 .filter(type -> !type.isEmpty())
-                .orElse(USUAL_TYPE);
+                .orElse(DEFAULT_FS_TYPE);
     }
 
     // ---- staging ----
 
-    private Done stage(Stage wanted) {
-        String volume = Requests.required(wanted.volume(), "volume_id");
-        Path staging = Path.of(Requests.required(wanted.staging(), "staging_target_path"));
-        Capability use = Requests.required(wanted.capability());
+    private Done stage(Stage request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path staging = Path.of(Requests.required(request.staging(), "staging_target_path"));
+        Capability capability = Requests.required(request.capability());
         row(volume);
-        String export = wanted.published().getOrDefault(Publishing.EXPORT, "");
+        String export = request.published().getOrDefault(Publishing.EXPORT, "");
         if (export.isEmpty()) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION,
                     "'publish_context' has no export: publish it first");
         }
-        return turns.on(
+        return locks.run(
                 volume,
                 () -> {
-                    Path device = attached(volume, export, use.mode().readOnly());
-                    if (use.mount().isPresent()) {
-                        mount(device, staging, use);
+                    Path device = attached(volume, export, capability.mode().readOnly());
+                    if (capability.mount().isPresent()) {
+                        mount(device, staging, capability);
                     }
                     return new Done();
                 });
@@ -119,31 +120,25 @@ final class Node {
         if (disk.filter(has -> has.export().equals(export)).isPresent()) {
             return disk.get().device();
         }
-        disk.ifPresent(old -> forget(volume, old));
+        disk.ifPresent(old -> detachRevoked(volume, old));
         return disks.attach(volume, export, readOnly);
     }
 
-    /**
-     * Detaches the device of a revoked publication. Its writes no longer reach the volume.
-     */
-    private void forget(String volume, Disk old) {
-        List<Path> places = MountTable.read().showing(old.device());
+    /** Detaches the device of a revoked publication. Its writes no longer reach the volume. */
+    private void detachRevoked(String volume, Disk old) {
+        List<Path> mountPoints = MountTable.read().mountPointsOf(old.device());
         disks.detach(volume);
-        places.forEach(FileSystems::abandon);
+        mountPoints.forEach(FileSystems::unmountLazily);
     }
 
-    /**
-     * Detaches the volume if this node is fenced, so that blocked requests fail.
-     */
-    private void leaveIfFenced(String volume) {
+    /** Detaches the volume if this node is fenced, so that blocked requests fail. */
+    private void detachIfFenced(String volume) {
         disks.find(volume)
                 .filter(disk -> fenced(volume, disk))
-                .ifPresent(disk -> forget(volume, disk));
+                .ifPresent(disk -> detachRevoked(volume, disk));
     }
 
-    /**
-     * Whether this node's publication was revoked. False if the metadata group is unreachable.
-     */
+    /** Whether this node's publication was revoked. False if the metadata group is unreachable. */
     private boolean fenced(String volume, Disk disk) {
         try {
             return row(volume).publications().rows().stream()
@@ -156,41 +151,42 @@ final class Node {
         }
     }
 
-    private static void mount(Path device, Path staging, Capability use) {
-        String type = type(use);
-        Optional<Mounted> there = MountTable.read().at(staging);
-        if (there.isPresent()) {
-            if (!there.get().shows(device) || !there.get().fsType().equals(type)) {
+    private static void mount(Path device, Path staging, Capability capability) {
+        String type = type(capability);
+        Optional<Mounted> existing = MountTable.read().at(staging);
+        if (existing.isPresent()) {
+            if (!existing.get().isOf(device) || !existing.get().fsType().equals(type)) {
                 throw new CallFailure(
                         Status.ALREADY_EXISTS,
                         "%s is already a mount of %s (%s)"
-                                .formatted(staging, there.get().source(), there.get().fsType()));
+                                .formatted(
+                                        staging, existing.get().source(), existing.get().fsType()));
             }
             return;
         }
-        boolean readOnly = use.mode().readOnly();
+        boolean readOnly = capability.mode().readOnly();
         if (!readOnly) {
             FileSystems.prepare(device, type);
         }
-        List<String> flags = use.mount().map(Capability.Mount::flags).orElse(List.of());
+        List<String> flags = capability.mount().map(Capability.Mount::flags).orElse(List.of());
         FileSystems.mount(device, staging, type, flags, readOnly);
         if (!readOnly) {
             FileSystems.grow(device, staging, type); // it may be a clone of a smaller volume
         }
     }
 
-    private Done unstage(Leave which) {
-        String volume = Requests.required(which.volume(), "volume_id");
-        Path staging = Path.of(Requests.required(which.path(), "staging_target_path"));
-        return turns.on(
+    private Done unstage(Leave request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path staging = Path.of(Requests.required(request.path(), "staging_target_path"));
+        return locks.run(
                 volume,
                 () -> {
-                    leaveIfFenced(volume);
+                    detachIfFenced(volume);
                     Optional<Disk> disk = disks.find(volume);
-                    disk.ifPresent(there -> sync(volume, there.device(), staging));
+                    disk.ifPresent(existing -> sync(volume, existing.device(), staging));
                     FileSystems.clear(staging);
                     if (disk.isPresent()) {
-                        List<Path> users = MountTable.read().showing(disk.get().device());
+                        List<Path> users = MountTable.read().mountPointsOf(disk.get().device());
                         if (!users.isEmpty()) {
                             throw new CallFailure(
                                     Status.FAILED_PRECONDITION,
@@ -205,11 +201,16 @@ final class Node {
     }
 
     /**
-     * Flushes a volume before it is unstaged. Unmounting is not enough: it flushes only the last mount, and other mount namespaces may still have the file system. The kernel does not retry failed writes, so the first failure is reported to the caller and the next call proceeds.
+     * Flushes a volume before it is unstaged. Unmounting is not enough: it flushes only the last
+     * mount, and other mount namespaces may still have the file system. The kernel does not retry
+     * failed writes, so the first failure is reported to the caller and the next call proceeds.
      */
     private void sync(String volume, Path device, Path staging) {
         try {
-            if (MountTable.read().at(staging).filter(there -> there.shows(device)).isPresent()) {
+            if (MountTable.read()
+                    .at(staging)
+                    .filter(existing -> existing.isOf(device))
+                    .isPresent()) {
                 FileSystems.sync(staging);
             }
             FileSystems.syncDevice(device);
@@ -217,42 +218,46 @@ final class Node {
             if (knownLost.add(volume)) {
                 throw e;
             }
-            LOG.error("volume '{}' is being unstaged although its last writes were lost: {}", volume, e.getMessage());
+            LOG.error(
+                    "volume '{}' is being unstaged although its last writes were lost: {}",
+                    volume,
+                    e.getMessage());
         }
     }
 
     // ---- publishing ----
 
-    private Done publish(Publish wanted) {
-        String volume = Requests.required(wanted.volume(), "volume_id");
-        Path target = Path.of(Requests.required(wanted.target(), "target_path"));
-        Capability use = Requests.required(wanted.capability());
-        if (wanted.staging().isEmpty()) {
+    private Done publish(Publish request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path target = Path.of(Requests.required(request.target(), "target_path"));
+        Capability capability = Requests.required(request.capability());
+        if (request.staging().isEmpty()) {
             throw new CallFailure(
                     Status.FAILED_PRECONDITION, "'staging_target_path' is missing: stage it first");
         }
-        Path staging = Path.of(wanted.staging());
-        boolean readOnly = wanted.readOnly() || use.mode().readOnly();
-        return turns.on(
+        Path staging = Path.of(request.staging());
+        boolean readOnly = request.readOnly() || capability.mode().readOnly();
+        return locks.run(
                 volume,
                 () -> {
                     Path device = staged(volume);
-                    Path from = use.block().isPresent() ? device : staging;
+                    Path from = capability.block().isPresent() ? device : staging;
                     MountTable mounts = MountTable.read();
-                    Optional<Mounted> there = mounts.at(target);
-                    if (there.isPresent()) {
-                        checkSame(there.get(), device, use, readOnly);
+                    Optional<Mounted> existing = mounts.at(target);
+                    if (existing.isPresent()) {
+                        checkSame(existing.get(), device, capability, readOnly);
                         return new Done();
                     }
-                    checkAlone(mounts, device, staging, use);
-                    if (use.mount().isPresent() && mounts.at(staging).isEmpty()) {
+                    checkExclusive(mounts, device, staging, capability);
+                    if (capability.mount().isPresent() && mounts.at(staging).isEmpty()) {
                         throw notStaged(volume);
                     }
-                    if (use.block().isPresent() && readOnly && !Usage.readOnly(device)) {
+                    if (capability.block().isPresent() && readOnly && !Usage.readOnly(device)) {
                         // A read-only mount of a device node does not prevent writes to the device.
                         throw new CallFailure(
                                 Status.FAILED_PRECONDITION,
-                                "a raw block volume can be read-only only for the whole node; request a read-only access mode");
+                                "a raw block volume can be read-only only for the whole node;"
+                                        + " request a read-only access mode");
                     }
                     FileSystems.bind(from, target, readOnly);
                     return new Done();
@@ -273,30 +278,34 @@ final class Node {
                 Status.FAILED_PRECONDITION, "volume '" + volume + "' is not staged on this node");
     }
 
-    private static void checkSame(Mounted there, Path device, Capability use, boolean readOnly) {
-        if (!there.shows(device)
-                || there.isNode(device) != use.block().isPresent()
-                || there.readOnly() != readOnly) {
+    private static void checkSame(
+            Mounted existing, Path device, Capability capability, boolean readOnly) {
+        if (!existing.isOf(device)
+                || existing.isNode(device) != capability.block().isPresent()
+                || existing.readOnly() != readOnly) {
             throw new CallFailure(
-                    Status.ALREADY_EXISTS, there.at() + " is already mounted with another source or mode");
+                    Status.ALREADY_EXISTS,
+                    existing.at() + " is already mounted with another source or mode");
         }
     }
 
-    private static void checkAlone(MountTable mounts, Path device, Path staging, Capability use) {
-        boolean alone = mounts.showing(device).stream().allMatch(at -> at.equals(staging));
-        if (use.mode() == AccessMode.SINGLE_NODE_SINGLE_WRITER && !alone) {
+    private static void checkExclusive(
+            MountTable mounts, Path device, Path staging, Capability capability) {
+        boolean alone = mounts.mountPointsOf(device).stream().allMatch(at -> at.equals(staging));
+        if (capability.mode() == AccessMode.SINGLE_NODE_SINGLE_WRITER && !alone) {
             throw new CallFailure(
-                    Status.FAILED_PRECONDITION, "another workload has exclusive access to the volume");
+                    Status.FAILED_PRECONDITION,
+                    "another workload has exclusive access to the volume");
         }
     }
 
-    private Done unpublish(Leave which) {
-        String volume = Requests.required(which.volume(), "volume_id");
-        Path target = Path.of(Requests.required(which.path(), "target_path"));
-        return turns.on(
+    private Done unpublish(Leave request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path target = Path.of(Requests.required(request.path(), "target_path"));
+        return locks.run(
                 volume,
                 () -> {
-                    leaveIfFenced(volume);
+                    detachIfFenced(volume);
                     FileSystems.clear(target);
                     return new Done();
                 });
@@ -304,35 +313,36 @@ final class Node {
 
     // ---- statistics and expansion ----
 
-    private Usages stats(Stats question) {
-        String volume = Requests.required(question.volume(), "volume_id");
-        Path path = Path.of(Requests.required(question.path(), "volume_path"));
+    private Usages stats(Stats request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path path = Path.of(Requests.required(request.path(), "volume_path"));
         Disk disk = at(volume, path);
         return new Usages(
                 Usage.of(path, disk.device()),
                 Optional.of(
                         fenced(volume, disk)
                                 ? new Volume.Condition(
-                                        true, "this node is fenced: the volume is no longer published to it")
-                                : new Volume.Condition(false, "the volume is published to this node")));
+                                        true,
+                                        "this node is fenced: the volume is no longer published to"
+                                                + " it")
+                                : new Volume.Condition(
+                                        false, "the volume is published to this node")));
     }
 
-    /**
-     * The volume's disk, which must be mounted at the given path.
-     */
+    /** The volume's disk, which must be mounted at the given path. */
     private Disk at(String volume, Path path) {
         return disks.find(volume)
-                .filter(disk -> MountTable.read().showing(disk.device()).contains(path))
+                .filter(disk -> MountTable.read().mountPointsOf(disk.device()).contains(path))
                 .orElseThrow(() ->
                         new CallFailure(
                                 Status.NOT_FOUND,
                                 "volume '%s' is not mounted at %s".formatted(volume, path)));
     }
 
-    private Expanded expand(Expand wanted) {
-        String volume = Requests.required(wanted.volume(), "volume_id");
-        Path path = Path.of(Requests.required(wanted.path(), "volume_path"));
-        return turns.on(
+    private Expanded expand(Expand request) {
+        String volume = Requests.required(request.volume(), "volume_id");
+        Path path = Path.of(Requests.required(request.path(), "volume_path"));
+        return locks.run(
                 volume,
                 () -> {
                     long bytes = row(volume).sizeBytes();
@@ -340,9 +350,9 @@ final class Node {
                     if (Usage.size(disk.device()) < bytes) {
                         disks.grow(volume, bytes);
                     }
-                    Mounted there = MountTable.read().at(path).orElseThrow();
-                    if (!there.isNode(disk.device())) {
-                        FileSystems.grow(disk.device(), path, there.fsType());
+                    Mounted existing = MountTable.read().at(path).orElseThrow();
+                    if (!existing.isNode(disk.device())) {
+                        FileSystems.grow(disk.device(), path, existing.fsType());
                     }
                     return new Expanded(bytes);
                 });

@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * One page of a list. Rows are ordered by ids that are never reused, so concurrent inserts and deletes do not move other rows between pages.
+ * One page of a list. Rows are ordered by ids that are never reused, so concurrent inserts and
+ * deletes do not move other rows between pages.
+ *
  * @param next the token of the next page; empty on the last page
  */
 record Page<T>(List<T> rows, String next) {
 
     /**
      * Selects one page of {@code all}.
+     *
      * @param most the maximum number of rows; 0 for no limit
      * @param from the token of the previous page; empty for the first page
      */
@@ -38,8 +41,7 @@ record Page<T>(List<T> rows, String next) {
         try {
             return Long.parseLong(from);
         } catch (NumberFormatException e) {
-            throw new CallFailure(
-                    Status.ABORTED, "invalid 'starting_token'; restart the listing");
+            throw new CallFailure(Status.ABORTED, "invalid 'starting_token'; restart the listing");
         }
     }
 }

@@ -17,26 +17,23 @@ import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import java.util.Map;
 
 /**
- * The Controller calls that grant and revoke a node's access to a volume. A publish call returns only when a server serves the new publication, so any previous user is fenced by then.
+ * The Controller calls that grant and revoke a node's access to a volume. A publish call returns
+ * only when a server serves the new publication, so any previous user is fenced by then.
  */
 final class Publishing {
 
-    /**
-     * Prefix of this driver's node ids, which distinguishes them from other drivers' ids.
-     */
+    /** Prefix of this driver's node ids, which distinguishes them from other drivers' ids. */
     static final String NODE = "node:";
 
-    /**
-     * Key in the publish context for the NBD export name that the node must use.
-     */
+    /** Key in the publish context for the NBD export name that the node must use. */
     static final String EXPORT = "export";
 
     private final Cluster cluster;
-    private final OneAtATime turns;
+    private final OperationLocks locks;
 
-    Publishing(Cluster cluster, OneAtATime turns) {
+    Publishing(Cluster cluster, OperationLocks locks) {
         this.cluster = cluster;
-        this.turns = turns;
+        this.locks = locks;
     }
 
     void addTo(Methods methods) {
@@ -53,7 +50,7 @@ final class Publishing {
             throw new CallFailure(
                     Status.NOT_FOUND, "'" + node + "' is not a node id of this driver");
         }
-        return turns.on(
+        return locks.run(
                 volume,
                 () -> {
                     Publication made =
@@ -74,7 +71,7 @@ final class Publishing {
 
     private Done unpublish(Unpublish wanted) {
         String volume = Requests.required(wanted.volume(), "volume_id");
-        return turns.on(
+        return locks.run(
                 volume,
                 () -> {
                     try {
@@ -89,7 +86,8 @@ final class Publishing {
     }
 
     /**
-     * Revokes the current publication by its number, so that a delayed command cannot revoke a newer publication to the same node.
+     * Revokes the current publication by its number, so that a delayed command cannot revoke a
+     * newer publication to the same node.
      */
     private void unpublish(String volume, String node) {
         long number =

@@ -16,9 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * A minimal client of the QEMU Machine Protocol: one line of JSON per command and reply.
- */
+/** A minimal client of the QEMU Machine Protocol: one line of JSON per command and reply. */
 final class Qmp implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -47,9 +45,7 @@ final class Qmp implements AutoCloseable {
         }
     }
 
-    /**
-     * Runs a command and returns its error message, if it failed.
-     */
+    /** Runs a command and returns its error message, if it failed. */
     Optional<String> run(String command, Map<String, Object> arguments) {
         try {
             Map<String, Object> line = Map.of("execute", command, "arguments", arguments);
@@ -62,9 +58,7 @@ final class Qmp implements AutoCloseable {
         }
     }
 
-    /**
-     * Reads the next reply, skipping events.
-     */
+    /** Reads the next reply, skipping events. */
     private JsonNode answer() throws IOException {
         while (true) {
             String line = in.readLine();

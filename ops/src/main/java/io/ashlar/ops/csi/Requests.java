@@ -9,14 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Validation that is common to all requests.
- */
+/** Validation that is common to all requests. */
 final class Requests {
 
-    /**
-     * The supported file systems.
-     */
+    /** The supported file systems. */
     static final Set<String> FILE_SYSTEMS = Set.of("ext4", "xfs");
 
     private Requests() {}
@@ -25,9 +21,7 @@ final class Requests {
         return new CallFailure(Status.INVALID_ARGUMENT, message);
     }
 
-    /**
-     * Returns the value of a required field.
-     */
+    /** Returns the value of a required field. */
     static String required(String value, String field) {
         if (value.isEmpty()) {
             throw invalid("'" + field + "' is missing");
@@ -35,16 +29,12 @@ final class Requests {
         return value;
     }
 
-    /**
-     * Returns a required capability, after checking that it is supported.
-     */
+    /** Returns a required capability, after checking that it is supported. */
     static Capability required(Optional<Capability> capability) {
         return checked(capability.orElseThrow(() -> invalid("'volume_capability' is missing")));
     }
 
-    /**
-     * Checks that there is at least one capability and that all are supported.
-     */
+    /** Checks that there is at least one capability and that all are supported. */
     static List<Capability> required(List<Capability> capabilities) {
         if (capabilities.isEmpty()) {
             throw invalid("'volume_capabilities' is missing");
@@ -53,17 +43,15 @@ final class Requests {
     }
 
     private static Capability checked(Capability wanted) {
-        flaw(wanted)
+        problem(wanted)
                 .ifPresent(message -> {
                     throw invalid(message);
                 });
         return wanted;
     }
 
-    /**
-     * Why a capability is unsupported; empty if it is supported.
-     */
-    static Optional<String> flaw(Capability wanted) {
+    /** Why a capability is unsupported; empty if it is supported. */
+    static Optional<String> problem(Capability wanted) {
         if (wanted.mode() == AccessMode.UNKNOWN) {
             return Optional.of("'access_mode' is missing or unknown");
         }
@@ -76,14 +64,13 @@ final class Requests {
         }
         if (wanted.mount().isPresent() && wanted.mode().manyNodes() && !wanted.mode().readOnly()) {
             return Optional.of(
-                    "ext4 and xfs cannot be mounted read-write on several nodes; use volumeMode Block");
+                    "ext4 and xfs cannot be mounted read-write on several nodes; use volumeMode"
+                            + " Block");
         }
         return Optional.empty();
     }
 
-    /**
-     * Rejects unknown parameters, so that a typing mistake is not silently ignored.
-     */
+    /** Rejects unknown parameters, so that a typing mistake is not silently ignored. */
     static void known(Collection<String> given, Set<String> known) {
         given.stream()
                 .filter(name -> !known.contains(name) && !name.startsWith("csi.storage.k8s.io/"))

@@ -7,41 +7,35 @@ import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.Volume.Range;
 import java.util.List;
 
-/**
- * Chooses a volume size within a requested capacity range.
- */
+/** Chooses a volume size within a requested capacity range. */
 final class Sizes {
 
     private static final long MIB = 1L << 20;
-    private static final long USUAL = 1L << 30;
-    private static final long MOST = 64L << 40;
+    private static final long DEFAULT_SIZE = 1L << 30;
+    private static final long MAX_SIZE = 64L << 40;
 
-    /**
-     * The minimum for ext4 with a journal.
-     */
-    private static final long LEAST = 16 * MIB;
+    /** The minimum for ext4 with a journal. */
+    private static final long MIN_SIZE = 16 * MIB;
 
-    /**
-     * The minimum that mkfs.xfs accepts.
-     */
-    private static final long LEAST_XFS = 300 * MIB;
+    /** The minimum that mkfs.xfs accepts. */
+    private static final long MIN_XFS_SIZE = 300 * MIB;
 
     private Sizes() {}
 
-    /**
-     * The minimum size of a volume with these capabilities.
-     */
+    /** The minimum size of a volume with these capabilities. */
     static long least(List<Capability> capabilities) {
         boolean xfs =
                 capabilities.stream()
                         .flatMap(c -> c.mount().stream())
                         .anyMatch(mount -> mount.fsType().equals("xfs"));
-        return xfs ? LEAST_XFS : LEAST;
+        return xfs ? MIN_XFS_SIZE : MIN_SIZE;
     }
 
     /**
      * The smallest whole number of MiB that is at least the required size and {@code least}.
-     * @throws CallFailure {@code OUT_OF_RANGE} if that exceeds the range's limit or the maximum volume size
+     *
+     * @throws CallFailure {@code OUT_OF_RANGE} if that exceeds the range's limit or the maximum
+     *     volume size
      */
     static long of(Range range, long least) {
         if (range.required() < 0 || range.limit() < 0) {
@@ -49,11 +43,14 @@ final class Sizes {
         }
         long wanted = range.required();
         if (wanted == 0) {
-            wanted = range.limit() == 0 ? USUAL : Math.min(USUAL, range.limit() / MIB * MIB);
+            wanted =
+                    range.limit() == 0
+                            ? DEFAULT_SIZE
+                            : Math.min(DEFAULT_SIZE, range.limit() / MIB * MIB);
         }
         wanted = Math.max(wanted, least);
-        if (wanted > MOST) {
-            throw outOfRange("the maximum size of a volume is " + new ByteSize(MOST));
+        if (wanted > MAX_SIZE) {
+            throw outOfRange("the maximum size of a volume is " + new ByteSize(MAX_SIZE));
         }
         long size = (wanted + MIB - 1) / MIB * MIB;
         if (range.limit() > 0 && size > range.limit()) {
@@ -64,9 +61,7 @@ final class Sizes {
         return size;
     }
 
-    /**
-     * Whether the size is within the range.
-     */
+    /** Whether the size is within the range. */
     static boolean fit(Range range, long size) {
         return size >= range.required() && (range.limit() == 0 || size <= range.limit());
     }

@@ -16,19 +16,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The Controller calls that create, list and delete snapshots.
- */
+/** The Controller calls that create, list and delete snapshots. */
 final class Snapshots {
 
-    private static final int LONGEST_ID = 128;
+    private static final int MAX_ID_LENGTH = 128;
 
     private final Cluster cluster;
-    private final OneAtATime turns;
+    private final OperationLocks locks;
 
-    Snapshots(Cluster cluster, OneAtATime turns) {
+    Snapshots(Cluster cluster, OperationLocks locks) {
         this.cluster = cluster;
-        this.turns = turns;
+        this.locks = locks;
     }
 
     void addTo(Methods methods) {
@@ -43,7 +41,7 @@ final class Snapshots {
         SnapshotName name =
                 new SnapshotName(volume, Names.of(Requests.required(wanted.name(), "name")));
         Requests.known(wanted.parameters().keySet(), Set.of());
-        return turns.on(
+        return locks.run(
                 "@" + name.snapshot(),
                 () -> {
                     if (find(name).isEmpty()) {
@@ -53,9 +51,7 @@ final class Snapshots {
                 });
     }
 
-    /**
-     * Finds a snapshot. Fails if another volume has a snapshot with this name.
-     */
+    /** Finds a snapshot. Fails if another volume has a snapshot with this name. */
     private Optional<Snapshot> find(SnapshotName name) {
         List<Snapshot> named =
                 known(cluster.snapshots().named(name.snapshot())).stream()
@@ -91,9 +87,7 @@ final class Snapshots {
         }
     }
 
-    /**
-     * The completed snapshots of existing volumes whose ids fit CSI's length limit.
-     */
+    /** The completed snapshots of existing volumes whose ids fit CSI's length limit. */
     private List<Known> known(List<SnapshotRow> rows) {
         if (rows.isEmpty()) {
             return List.of();
@@ -105,7 +99,7 @@ final class Snapshots {
                         Optional.ofNullable(names.get(row.volume()))
                                 .map(volume -> new Known(row, volume))
                                 .stream())
-                .filter(known -> known.id().length() <= LONGEST_ID)
+                .filter(known -> known.id().length() <= MAX_ID_LENGTH)
                 .toList();
     }
 
@@ -115,18 +109,14 @@ final class Snapshots {
         return new Done();
     }
 
-    private ControllerCalls.Snapshots list(ListSnapshots question) {
+    private ControllerCalls.Snapshots list(ListSnapshots request) {
         List<Known> wanted =
                 known(cluster.snapshots().all()).stream()
-                        .filter(known -> fits(question.snapshot(), known.id()))
-                        .filter(known -> fits(question.volume(), known.volume()))
+                        .filter(known -> fits(request.snapshot(), known.id()))
+                        .filter(known -> fits(request.volume(), known.volume()))
                         .toList();
         Page<Known> page =
-                Page.of(
-                        wanted,
-                        known -> known.row().id().value(),
-                        question.most(),
-                        question.from());
+                Page.of(wanted, known -> known.row().id().value(), request.most(), request.from());
         return new ControllerCalls.Snapshots(
                 page.rows().stream().map(known -> new Taken(Optional.of(known.message()))).toList(),
                 page.next());

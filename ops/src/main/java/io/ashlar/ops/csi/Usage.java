@@ -7,9 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Reads the size and usage of an attached volume.
- */
+/** Reads the size and usage of an attached volume. */
 final class Usage {
 
     private static final int BYTES = 1;
@@ -20,26 +18,24 @@ final class Usage {
 
     private Usage() {}
 
-    /**
-     * The usage of the file system at a path, or just the size of a raw block volume.
-     */
+    /** The usage of the file system at a path, or just the size of a raw block volume. */
     static List<NodeCalls.Usage> of(Path path, Path device) {
         if (!Files.isDirectory(path)) {
             return List.of(new NodeCalls.Usage(0, size(device), 0, BYTES));
         }
-        long[] said =
+        long[] fields =
                 Stream.of(
                                 STAT.run("--file-system", "--format=%S %b %f %a %c %d", "" + path)
                                         .strip()
                                         .split(" ", -1))
                         .mapToLong(Long::parseLong)
                         .toArray();
-        long unit = said[0];
-        long blocks = said[1];
-        long free = said[2];
-        long available = said[3];
-        long inodes = said[4];
-        long freeInodes = said[5];
+        long unit = fields[0];
+        long blocks = fields[1];
+        long free = fields[2];
+        long available = fields[3];
+        long inodes = fields[4];
+        long freeInodes = fields[5];
         return List.of(
                 new NodeCalls.Usage(available * unit, blocks * unit, (blocks - free) * unit, BYTES),
                 new NodeCalls.Usage(freeInodes, inodes, inodes - freeInodes, INODES));

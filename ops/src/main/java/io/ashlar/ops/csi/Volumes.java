@@ -39,9 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/**
- * The Controller calls that create, clone, grow and delete volumes.
- */
+/** The Controller calls that create, clone, grow and delete volumes. */
 final class Volumes {
 
     private static final Range ANY = new Range(0, 0);
@@ -52,18 +50,18 @@ final class Volumes {
     private static final String ENCRYPTED = "encrypted";
     private static final Set<String> PARAMETERS =
             Set.of(MIRRORS, MIN_IN_SYNC, IOPS, BANDWIDTH, ENCRYPTED);
-    private static final int USUAL_MIRRORS = 3;
+    private static final int DEFAULT_MIRRORS = 3;
 
     private final Cluster cluster;
     private final Zones zones;
     private final MasterKeys keys;
-    private final OneAtATime turns;
+    private final OperationLocks locks;
 
-    Volumes(Cluster cluster, Zones zones, MasterKeys keys, OneAtATime turns) {
+    Volumes(Cluster cluster, Zones zones, MasterKeys keys, OperationLocks locks) {
         this.zones = zones;
         this.cluster = cluster;
         this.keys = keys;
-        this.turns = turns;
+        this.locks = locks;
     }
 
     void addTo(Methods methods) {
@@ -82,15 +80,15 @@ final class Volumes {
         VolumePolicy policy = policy(wanted.parameters());
         Requests.known(wanted.mutable().keySet(), Set.of());
         List<Volume.Topology> usedFrom = zones.ofVolume(wanted.topology());
-        return turns.on(
+        return locks.run(
                 name,
                 () -> {
-                    Optional<VolumeView> there = find(name);
+                    Optional<VolumeView> existing = find(name);
                     VolumeView made =
-                            there.isPresent()
-                                    ? compatible(there.get(), wanted, policy)
+                            existing.isPresent()
+                                    ? compatible(existing.get(), wanted, policy)
                                     : make(name, wanted, uses, policy);
-                    forgetCut(name, wanted.source());
+                    deleteSourceSnapshot(name, wanted.source());
                     return new Created(
                             Optional.of(
                                     new Volume(
@@ -109,7 +107,7 @@ final class Volumes {
                         ? Optional.of(keys.wrap(VolumeKey.random()))
                         : Optional.empty();
         try {
-            int mirrors = number(parameters, MIRRORS, USUAL_MIRRORS);
+            int mirrors = number(parameters, MIRRORS, DEFAULT_MIRRORS);
             ByteSize bandwidth = ByteSize.parse(parameters.getOrDefault(BANDWIDTH, "0"));
             return new VolumePolicy(
                     mirrors,
@@ -132,8 +130,8 @@ final class Volumes {
         };
     }
 
-    private static int number(Map<String, String> parameters, String name, int usual) {
-        return Optional.ofNullable(parameters.get(name)).map(Integer::parseInt).orElse(usual);
+    private static int number(Map<String, String> parameters, String name, int fallback) {
+        return Optional.ofNullable(parameters.get(name)).map(Integer::parseInt).orElse(fallback);
     }
 
     Optional<VolumeView> find(String name) {
@@ -152,9 +150,9 @@ final class Volumes {
     }
 
     private static VolumeView compatible(
-            VolumeView there, CreateVolume wanted, VolumePolicy policy) {
-        long size = there.volume().sizeBytes();
-        VolumePolicy kept = there.volume().policy();
+            VolumeView existing, CreateVolume wanted, VolumePolicy policy) {
+        long size = existing.volume().sizeBytes();
+        VolumePolicy kept = existing.volume().policy();
         if (!Sizes.fit(wanted.range().orElse(ANY), size)
                 || !kept.equals(policy.withKey(kept.key()))
                 || (policy.key().isPresent() && kept.key().isEmpty())) {
@@ -162,12 +160,12 @@ final class Volumes {
                     Status.ALREADY_EXISTS,
                     "volume '%s' exists with %s and %d mirrors%s"
                             .formatted(
-                                    there.volume().name(),
+                                    existing.volume().name(),
                                     new ByteSize(size),
                                     kept.mirrors(),
                                     kept.key().isPresent() ? ", encrypted" : ""));
         }
-        return there;
+        return existing;
     }
 
     private VolumeView make(
@@ -201,17 +199,18 @@ final class Volumes {
                         .map(Volume.OfVolume::id)
                         .orElseThrow(() -> Requests.invalid("'volume_content_source' is empty"));
         view(volume); // throws NOT_FOUND if the source is missing
-        SnapshotName cut = new SnapshotName(volume, Names.ofSource(name));
-        if (find(cut).isEmpty()) {
-            cluster.take(cut);
+        SnapshotName temporary = new SnapshotName(volume, Names.ofSource(name));
+        if (find(temporary).isEmpty()) {
+            cluster.take(temporary);
         }
-        return copy(name, cut, taken(cut), range, policy);
+        return copy(name, temporary, taken(temporary), range, policy);
     }
 
     /**
-     * Deletes the temporary snapshot of a clone's source volume, including one that an interrupted call left behind. Its blocks are kept until the clone has copied them.
+     * Deletes the temporary snapshot of a clone's source volume, including one that an interrupted
+     * call left behind. Its blocks are kept until the clone has copied them.
      */
-    private void forgetCut(String made, Optional<Source> source) {
+    private void deleteSourceSnapshot(String made, Optional<Source> source) {
         source.flatMap(Source::volume)
                 .map(volume -> new SnapshotName(volume.id(), Names.ofSource(made)))
                 .ifPresent(cluster::delete);
@@ -228,8 +227,7 @@ final class Volumes {
         }
         if (policy.key().isPresent() && view(from.volume()).volume().policy().key().isEmpty()) {
             throw Requests.invalid(
-                    "'%s' is not encrypted, so its clone cannot be encrypted"
-                            .formatted(from));
+                    "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
         return cluster.submit(
                         new Command.CloneSnapshot(
@@ -260,7 +258,7 @@ final class Volumes {
 
     private Done delete(OneVolume which) {
         String name = Requests.required(which.volume(), "volume_id");
-        return turns.on(
+        return locks.run(
                 name,
                 () -> {
                     find(name).stream()
@@ -288,7 +286,7 @@ final class Volumes {
                 wanted.range().orElseThrow(() -> Requests.invalid("'capacity_range' is missing"));
         wanted.capability().ifPresent(use -> Requests.required(Optional.of(use)));
         boolean block = wanted.capability().map(use -> use.block().isPresent()).orElse(false);
-        return turns.on(
+        return locks.run(
                 name,
                 () -> {
                     long has = view(name).volume().sizeBytes();
@@ -304,33 +302,31 @@ final class Volumes {
                 });
     }
 
-    private Validated validate(Validate question) {
-        String name = Requests.required(question.volume(), "volume_id");
-        if (question.capabilities().isEmpty()) {
+    private Validated validate(Validate request) {
+        String name = Requests.required(request.volume(), "volume_id");
+        if (request.capabilities().isEmpty()) {
             throw Requests.invalid("'volume_capabilities' is missing");
         }
         view(name);
-        Optional<String> flaw =
-                question.capabilities().stream()
-                        .flatMap(use -> Requests.flaw(use).stream())
+        Optional<String> problem =
+                request.capabilities().stream()
+                        .flatMap(use -> Requests.problem(use).stream())
                         .findFirst();
-        return flaw.isPresent()
-                ? new Validated(Optional.empty(), flaw.get())
+        return problem.isPresent()
+                ? new Validated(Optional.empty(), problem.get())
                 : new Validated(
                         Optional.of(
                                 new Confirmed(
-                                        question.context(),
-                                        question.capabilities(),
-                                        question.parameters())),
+                                        request.context(),
+                                        request.capabilities(),
+                                        request.parameters())),
                         "");
     }
 
-    /**
-     * The device capacity that is not yet provisioned, divided by the number of mirrors.
-     */
-    private Capacity capacity(GetCapacity question) {
-        VolumePolicy policy = policy(question.parameters());
-        if (!zones.serves(question.topology())) {
+    /** The device capacity that is not yet provisioned, divided by the number of mirrors. */
+    private Capacity capacity(GetCapacity request) {
+        VolumePolicy policy = policy(request.parameters());
+        if (!zones.serves(request.topology())) {
             return new Capacity(0, Optional.empty());
         }
         Answer.Servers servers = cluster.ask(new Query.ListServers(), Answer.Servers.class);

@@ -15,25 +15,24 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * CSI topology, which keeps pods in the zones that have servers. Any server can serve any volume, so a volume's topology stays valid when its mirrors move.
- * @param told whether topology is reported to Kubernetes; if so, Kubernetes provisions nothing until nodes have reported their zones
+ * CSI topology, which keeps pods in the zones that have servers. Any server can serve any volume,
+ * so a volume's topology stays valid when its mirrors move.
+ *
+ * @param enabled whether topology is reported to Kubernetes; if so, Kubernetes provisions nothing
+ *     until nodes have reported their zones
  */
-record Zones(Cluster cluster, boolean told) {
+record Zones(Cluster cluster, boolean enabled) {
 
     private static final String KEY = "topology." + Identity.DRIVER + "/zone";
 
-    /**
-     * The zone reported for a node without one.
-     */
+    /** The zone reported for a node without one. */
     private static final String NONE = "none";
 
     private static final Pattern LABEL = Pattern.compile("\\p{Alnum}([\\w.-]{0,61}\\p{Alnum})?");
 
-    /**
-     * A node's topology: the given zone, or else the zone of the server with the same name.
-     */
+    /** A node's topology: the given zone, or else the zone of the server with the same name. */
     Optional<Topology> ofNode(String name, Optional<String> given) {
-        return told
+        return enabled
                 ? Optional.of(topology(given.orElseGet(() -> ofServer(name))))
                 : Optional.empty();
     }
@@ -46,11 +45,9 @@ record Zones(Cluster cluster, boolean told) {
                 .orElse(NONE);
     }
 
-    /**
-     * The zones from which a new volume is accessible; empty for no restriction.
-     */
+    /** The zones from which a new volume is accessible; empty for no restriction. */
     List<Topology> ofVolume(Optional<Wanted> wanted) {
-        if (!told) {
+        if (!enabled) {
             return List.of();
         }
         List<Topology> served = served();
@@ -58,16 +55,15 @@ record Zones(Cluster cluster, boolean told) {
         if (!requisite.isEmpty() && Collections.disjoint(served, requisite)) {
             throw new CallFailure(
                     Status.RESOURCE_EXHAUSTED,
-                    "no server is in the required topology " + requisite.stream().map(Topology::segments).toList());
+                    "no server is in the required topology "
+                            + requisite.stream().map(Topology::segments).toList());
         }
         return served;
     }
 
-    /**
-     * Whether volumes can be provisioned for this topology.
-     */
+    /** Whether volumes can be provisioned for this topology. */
     boolean serves(Optional<Topology> place) {
-        return !told || place.isEmpty() || served().contains(place.get());
+        return !enabled || place.isEmpty() || served().contains(place.get());
     }
 
     private List<Topology> served() {

@@ -38,7 +38,7 @@ class FileSystemsTest {
         }
     }
 
-    private String told(String program, String... arguments) {
+    private String outputOf(String program, String... arguments) {
         return new Tool(program, "e2fsprogs").run(arguments);
     }
 
@@ -54,23 +54,23 @@ class FileSystemsTest {
             write(at, 0);
         }
         FileSystems.prepare(disk, "ext4");
-        assertTrue(told("dumpe2fs", "-h", disk.toString()).contains("clean"));
-        assertFalse(Blank.is(disk));
+        assertTrue(outputOf("dumpe2fs", "-h", disk.toString()).contains("clean"));
+        assertFalse(BlankCheck.isBlank(disk));
     }
 
     @Test
-    void whatCannotBeReadIsNotBlank() {
+    void anUnreadableDiskIsNotBlank() {
         assertEquals(
                 ErrorCode.IO,
-                assertThrows(StorageException.class, () -> Blank.is(directory)).code());
+                assertThrows(StorageException.class, () -> BlankCheck.isBlank(directory)).code());
     }
 
     @Test
-    void errorsAreRepairedBeforeAnybodyMounts() {
+    void errorsAreRepairedBeforeMounting() {
         FileSystems.prepare(disk, "ext4");
-        told("debugfs", "-w", "-R", "set_super_value state 2", disk.toString());
-        assertTrue(told("dumpe2fs", "-h", disk.toString()).contains("with errors"));
+        outputOf("debugfs", "-w", "-R", "set_super_value state 2", disk.toString());
+        assertTrue(outputOf("dumpe2fs", "-h", disk.toString()).contains("with errors"));
         FileSystems.prepare(disk, "ext4");
-        assertFalse(told("dumpe2fs", "-h", disk.toString()).contains("with errors"));
+        assertFalse(outputOf("dumpe2fs", "-h", disk.toString()).contains("with errors"));
     }
 }

@@ -31,7 +31,7 @@ class ManifestsTest {
     }
 
     @Test
-    void aNamespaceIsThereBeforeWhatItHolds() throws IOException {
+    void theNamespaceIsCreatedBeforeItsResources() throws IOException {
         Set<String> there = new HashSet<>();
         for (String resource : resources()) {
             Matcher made = NEW_NAMESPACE.matcher(resource);

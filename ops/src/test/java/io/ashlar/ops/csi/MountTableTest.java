@@ -22,20 +22,20 @@ class MountTableTest {
                             "40 35 7:8 / /staging rw - xfs /dev/loop8 rw"));
 
     @Test
-    void showsWhereADeviceIs() {
+    void findsTheMountPointsOfADevice() {
         assertEquals(
                 List.of(Path.of("/staging"), Path.of("/a pod"), Path.of("/block")),
-                TABLE.showing(LOOP));
+                TABLE.mountPointsOf(LOOP));
     }
 
     @Test
-    void whatWasMountedLastIsToBeSeen() {
+    void theTopmostMountWins() {
         assertEquals("xfs", TABLE.at(Path.of("/staging")).orElseThrow().fsType());
         assertTrue(TABLE.at(Path.of("/nowhere")).isEmpty());
     }
 
     @Test
-    void tellsReadOnlyAndNodes() {
+    void detectsReadOnlyMountsAndDeviceNodes() {
         assertTrue(TABLE.at(Path.of("/a pod")).orElseThrow().readOnly());
         assertFalse(TABLE.at(Path.of("/a pod")).orElseThrow().isNode(LOOP));
         assertTrue(TABLE.at(Path.of("/block")).orElseThrow().isNode(LOOP));

@@ -39,7 +39,7 @@ class WireTest {
                     Map.of());
 
     @Test
-    void aMessageIsThatOfTheSpecification() {
+    void encodesAsTheSpecificationsMessage() {
         assertEquals(BYTES, HexFormat.of().formatHex(Messages.encode(REQUEST)));
         assertEquals(REQUEST, Messages.decode(CreateVolume.class, HexFormat.of().parseHex(BYTES)));
     }
@@ -53,14 +53,14 @@ class WireTest {
     }
 
     @Test
-    void mapsComeBack() {
+    void mapsSurviveARoundTrip() {
         Volume volume = new Volume(-1, "v", Map.of("a", "1", "b", ""), Optional.empty(), List.of());
         assertEquals(volume, Messages.decode(Volume.class, Messages.encode(volume)));
         assertArrayEquals(new byte[0], Messages.encode(new OneVolume("")));
     }
 
     @Test
-    void whatIsNoMessageIsRefused() {
+    void rejectsMalformedMessages() {
         for (String bytes : List.of("0a05", "0a02c328", "07", "ffffffffffffffffffffff")) {
             assertThrows(
                     IllegalArgumentException.class,

@@ -1,8 +1,6 @@
 package io.ashlar.ops.csi.message;
 
-/**
- * The CSI access modes: how many nodes may use a volume, and whether they may write.
- */
+/** The CSI access modes: how many nodes may use a volume, and whether they may write. */
 public enum AccessMode {
     UNKNOWN,
     SINGLE_NODE_WRITER,
@@ -13,18 +11,14 @@ public enum AccessMode {
     SINGLE_NODE_SINGLE_WRITER,
     SINGLE_NODE_MULTI_WRITER;
 
-    /**
-     * Whether several nodes may use the volume at the same time.
-     */
+    /** Whether several nodes may use the volume at the same time. */
     public boolean manyNodes() {
         return this == MULTI_NODE_READER_ONLY
                 || this == MULTI_NODE_SINGLE_WRITER
                 || this == MULTI_NODE_MULTI_WRITER;
     }
 
-    /**
-     * Whether the mode allows no writer.
-     */
+    /** Whether the mode allows no writer. */
     public boolean readOnly() {
         return this == SINGLE_NODE_READER_ONLY || this == MULTI_NODE_READER_ONLY;
     }

@@ -9,25 +9,17 @@ public record Capability(
         @Field(2) Optional<Mount> mount,
         @Field(3) Optional<Access> access) {
 
-    /**
-     * Access as a raw block device.
-     */
+    /** Access as a raw block device. */
     public record Block() {}
 
-    /**
-     * Access as a mounted file system.
-     */
+    /** Access as a mounted file system. */
     public record Mount(
             @Field(1) String fsType, @Field(2) List<String> flags, @Field(3) String group) {}
 
-    /**
-     * The requested access mode.
-     */
+    /** The requested access mode. */
     public record Access(@Field(1) AccessMode mode) {}
 
-    /**
-     * The requested access mode.
-     */
+    /** The requested access mode. */
     public AccessMode mode() {
         return access.map(Access::mode).orElse(AccessMode.UNKNOWN);
     }

@@ -5,38 +5,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Requests and responses of the CSI Controller service. The driver needs no secrets, so those fields are omitted.
+ * Requests and responses of the CSI Controller service. The driver needs no secrets, so those
+ * fields are omitted.
  */
 public final class ControllerCalls {
 
     private ControllerCalls() {}
 
-    /**
-     * An empty response.
-     */
+    /** An empty response. */
     public record Done() {}
 
-    /**
-     * {@code ControllerServiceCapability} or {@code NodeServiceCapability}.
-     */
+    /** {@code ControllerServiceCapability} or {@code NodeServiceCapability}. */
     public record Ability(@Field(1) Optional<Type> rpc) {
 
-        /**
-         * The capability with this number in the specification.
-         */
+        /** The capability with this number in the specification. */
         public static Ability of(int type) {
             return new Ability(Optional.of(new Type(type)));
         }
     }
 
-    /**
-     * The number of a capability.
-     */
+    /** The number of a capability. */
     public record Type(@Field(1) int type) {}
 
-    /**
-     * {@code ControllerGetCapabilitiesResponse} or {@code NodeGetCapabilitiesResponse}.
-     */
+    /** {@code ControllerGetCapabilitiesResponse} or {@code NodeGetCapabilitiesResponse}. */
     public record Abilities(@Field(1) List<Ability> abilities) {}
 
     /** {@code CreateVolumeRequest}. */
@@ -80,9 +71,7 @@ public final class ControllerCalls {
     /** {@code ValidateVolumeCapabilitiesResponse}. */
     public record Validated(@Field(1) Optional<Confirmed> confirmed, @Field(2) String message) {}
 
-    /**
-     * The part of a validation request that the driver confirms.
-     */
+    /** The part of a validation request that the driver confirms. */
     public record Confirmed(
             @Field(1) Map<String, String> context,
             @Field(2) List<Capability> capabilities,
@@ -94,9 +83,7 @@ public final class ControllerCalls {
     /** {@code ListVolumesResponse}. */
     public record Volumes(@Field(1) List<Known> entries, @Field(2) String next) {}
 
-    /**
-     * A volume and its status: a list entry, or {@code ControllerGetVolumeResponse}.
-     */
+    /** A volume and its status: a list entry, or {@code ControllerGetVolumeResponse}. */
     public record Known(
             @Field(1) Optional<Volume> volume, @Field(2) Optional<Volume.Status> status) {}
 
@@ -127,9 +114,7 @@ public final class ControllerCalls {
             @Field(2) String name,
             @Field(4) Map<String, String> parameters) {}
 
-    /**
-     * {@code CreateSnapshotResponse}, or an entry of a snapshot list.
-     */
+    /** {@code CreateSnapshotResponse}, or an entry of a snapshot list. */
     public record Taken(@Field(1) Optional<Snapshot> snapshot) {}
 
     /** {@code DeleteSnapshotRequest}. */

@@ -4,16 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Requests and responses of the CSI Identity service.
- */
+/** Requests and responses of the CSI Identity service. */
 public final class IdentityCalls {
 
     private IdentityCalls() {}
 
-    /**
-     * An empty request.
-     */
+    /** An empty request. */
     public record Nothing() {}
 
     /** {@code GetPluginInfoResponse}. */
@@ -25,20 +21,14 @@ public final class IdentityCalls {
     /** {@code GetPluginCapabilitiesResponse}. */
     public record PluginCapabilities(@Field(1) List<PluginCapability> capabilities) {}
 
-    /**
-     * One plugin capability: a service or a kind of volume expansion.
-     */
+    /** One plugin capability: a service or a kind of volume expansion. */
     public record PluginCapability(
             @Field(1) Optional<Service> service, @Field(2) Optional<Expansion> expansion) {}
 
-    /**
-     * A supported service: 1 for Controller, 2 for topology constraints.
-     */
+    /** A supported service: 1 for Controller, 2 for topology constraints. */
     public record Service(@Field(1) int type) {}
 
-    /**
-     * The supported volume expansion: 1 for online.
-     */
+    /** The supported volume expansion: 1 for online. */
     public record Expansion(@Field(1) int type) {}
 
     /** {@code ProbeResponse}. */

@@ -17,17 +17,18 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Converts records with {@link Field} annotations to and from protobuf (proto3). protobuf-java's coded streams implement the wire format; this class maps record components to fields.
+ * Converts records with {@link Field} annotations to and from protobuf (proto3). protobuf-java's
+ * coded streams implement the wire format; this class maps record components to fields.
  *
- * <p>A component is a {@code String}, {@code boolean}, {@code int}, {@code long}, an enum whose ordinals are its protobuf numbers, an {@code Optional} record, a {@code List} of records or strings, or a {@code Map} of strings.
+ * <p>A component is a {@code String}, {@code boolean}, {@code int}, {@code long}, an enum whose
+ * ordinals are its protobuf numbers, an {@code Optional} record, a {@code List} of records or
+ * strings, or a {@code Map} of strings.
  */
 public final class Messages {
 
     private Messages() {}
 
-    /**
-     * Serializes a message.
-     */
+    /** Serializes a message. */
     public static byte[] encode(Record message) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -44,6 +45,7 @@ public final class Messages {
 
     /**
      * Parses a message, skipping unknown fields.
+     *
      * @throws IllegalArgumentException if the bytes are not a valid message
      */
     public static <T extends Record> T decode(Class<T> type, byte[] bytes) {

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Requests and responses of the CSI Node service.
- */
+/** Requests and responses of the CSI Node service. */
 public final class NodeCalls {
 
     private NodeCalls() {}
@@ -39,9 +37,7 @@ public final class NodeCalls {
     public record Usages(
             @Field(1) List<Usage> usage, @Field(2) Optional<Volume.Condition> condition) {}
 
-    /**
-     * {@code VolumeUsage}; the unit is 1 for bytes and 2 for inodes.
-     */
+    /** {@code VolumeUsage}; the unit is 1 for bytes and 2 for inodes. */
     public record Usage(
             @Field(1) long available,
             @Field(2) long total,

@@ -2,9 +2,7 @@ package io.ashlar.ops.csi.message;
 
 import java.util.Optional;
 
-/**
- * The CSI {@code Snapshot} message.
- */
+/** The CSI {@code Snapshot} message. */
 public record Snapshot(
         @Field(1) long sizeBytes,
         @Field(2) String id,

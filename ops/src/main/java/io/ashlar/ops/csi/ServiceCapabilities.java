@@ -5,9 +5,10 @@ import io.ashlar.ops.csi.message.ControllerCalls.Ability;
 import java.util.stream.IntStream;
 
 /**
- * The capabilities that the Controller and Node services advertise, numbered as in the CSI specification.
+ * The capabilities that the Controller and Node services advertise, numbered as in the CSI
+ * specification.
  */
-final class Abilities {
+final class ServiceCapabilities {
 
     private static final int CREATE_DELETE_VOLUME = 1;
     private static final int PUBLISH_UNPUBLISH_VOLUME = 2;
@@ -29,7 +30,7 @@ final class Abilities {
     private static final int NODE_CONDITION = 4;
     private static final int NODE_SINGLE_NODE_MULTI_WRITER = 5;
 
-    private Abilities() {}
+    private ServiceCapabilities() {}
 
     static ControllerCalls.Abilities ofController() {
         return of(

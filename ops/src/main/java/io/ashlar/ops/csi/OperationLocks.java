@@ -7,13 +7,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Allows one call at a time per volume or snapshot. A concurrent call fails with {@code ABORTED}, and its caller retries. Thread-safe.
+ * Allows one call at a time per volume or snapshot. A concurrent call fails with {@code ABORTED},
+ * and its caller retries. Thread-safe.
  */
-final class OneAtATime {
+final class OperationLocks {
 
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
-    <T> T on(String name, Supplier<T> work) {
+    <T> T run(String name, Supplier<T> work) {
         if (!busy.add(name)) {
             throw new CallFailure(
                     Status.ABORTED, "another call for '" + name + "' is in progress; try again");

@@ -11,25 +11,26 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Checks that a disk is blank before it is formatted. That {@code blkid} finds no signature is not enough: it also finds none on an unreadable disk, or on one that a database uses in its own format.
+ * Checks that a disk is blank before it is formatted. That {@code blkid} finds no signature is not
+ * enough: it also finds none on an unreadable disk, or on one that a database uses in its own
+ * format.
  */
-final class Blank {
+final class BlankCheck {
 
-    /**
-     * Bytes checked at each end of the disk, where signatures and headers are located.
-     */
-    private static final int LOOKED_AT = 4 << 20;
+    /** Bytes checked at each end of the disk, where signatures and headers are located. */
+    private static final int CHECKED_BYTES = 4 << 20;
 
-    private Blank() {}
+    private BlankCheck() {}
 
     /**
      * Whether the first and last 4 MiB of a disk contain only zeros.
+     *
      * @throws StorageException {@code IO} if they cannot be read
      */
-    static boolean is(Path disk) {
+    static boolean isBlank(Path disk) {
         try (FileChannel channel = FileChannel.open(disk, StandardOpenOption.READ)) {
             long size = channel.size();
-            int length = (int) Math.min(size, LOOKED_AT);
+            int length = (int) Math.min(size, CHECKED_BYTES);
             return zeros(channel, 0, length) && zeros(channel, size - length, length);
         } catch (IOException e) {
             throw new StorageException(
@@ -43,7 +44,8 @@ final class Blank {
         ByteBuffer bytes = ByteBuffer.allocate(length);
         while (bytes.hasRemaining()) {
             if (channel.read(bytes, from + bytes.position()) < 0) {
-                throw new EOFException("unexpected end of the disk at byte " + (from + bytes.position()));
+                throw new EOFException(
+                        "unexpected end of the disk at byte " + (from + bytes.position()));
             }
         }
         return bytes.flip().mismatch(ByteBuffer.allocate(length)) < 0;

@@ -11,12 +11,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Replaces the failed connections of one NBD device, on a thread of its own.
- */
-final class DiskKeeper {
+/** Replaces the failed connections of one NBD device, on a thread of its own. */
+final class DeviceMonitor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiskKeeper.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceMonitor.class);
 
     private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
     private static final Duration LONGEST_RETRY = Duration.ofSeconds(20);
@@ -27,18 +25,17 @@ final class DiskKeeper {
 
     /**
      * Creates a monitor for a device that this process or an earlier one has attached.
+     *
      * @param needed whether the device is still attached
      * @param takeOver takes over the existing attachment
      */
-    DiskKeeper(NbdDevice device, BooleanSupplier needed, Supplier<Attachment> takeOver) {
+    DeviceMonitor(NbdDevice device, BooleanSupplier needed, Supplier<Attachment> takeOver) {
         this.device = device;
         this.needed = needed;
         this.takeOver = takeOver;
     }
 
-    /**
-     * Starts monitoring an attachment that this process has just made.
-     */
+    /** Starts monitoring an attachment that this process has just made. */
     void start(Attachment attached) {
         start(() -> {
             try (attached) {
@@ -47,9 +44,7 @@ final class DiskKeeper {
         });
     }
 
-    /**
-     * Takes over and monitors an attachment that an earlier process made.
-     */
+    /** Takes over and monitors an attachment that an earlier process made. */
     void start() {
         start(this::keep);
     }
@@ -60,7 +55,7 @@ final class DiskKeeper {
                 .name("keep-" + device)
                 .start(() -> {
                     if (failed(first)) {
-                        insist(
+                        retry(
                                 () -> failed(this::keep),
                                 needed,
                                 new Backoff(FIRST_RETRY, LONGEST_RETRY));
@@ -83,15 +78,16 @@ final class DiskKeeper {
             attempt.run();
             return false;
         } catch (StorageException e) {
-            LOG.warn("{}: cannot monitor its connections; existing ones stay in use: {}", device, e.getMessage());
+            LOG.warn(
+                    "{}: cannot monitor its connections; existing ones stay in use: {}",
+                    device,
+                    e.getMessage());
             return true;
         }
     }
 
-    /**
-     * Retries with backoff until an attempt succeeds or is no longer needed.
-     */
-    static void insist(BooleanSupplier fails, BooleanSupplier needed, Backoff backoff) {
+    /** Retries with backoff until an attempt succeeds or is no longer needed. */
+    static void retry(BooleanSupplier fails, BooleanSupplier needed, Backoff backoff) {
         do {
             LockSupport.parkNanos(backoff.next().toNanos());
         } while (needed.getAsBoolean() && fails.getAsBoolean());

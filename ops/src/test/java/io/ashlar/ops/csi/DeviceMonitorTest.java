@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class DiskKeeperTest {
+class DeviceMonitorTest {
 
     private final AtomicInteger attempts = new AtomicInteger();
 
     @Test
-    void anOutageOfServersIsNotTheEnd() {
-        DiskKeeper.insist(
+    void retriesThroughAServerOutage() {
+        DeviceMonitor.retry(
                 () -> attempts.incrementAndGet() < 3,
                 () -> true,
                 new Backoff(Duration.ofNanos(1), Duration.ofNanos(1)));
@@ -21,8 +21,8 @@ class DiskKeeperTest {
     }
 
     @Test
-    void aDeviceThatIsGoneIsLeftAlone() {
-        DiskKeeper.insist(
+    void stopsRetryingWhenTheDeviceIsDetached() {
+        DeviceMonitor.retry(
                 () -> attempts.incrementAndGet() < 9,
                 () -> attempts.get() < 2,
                 new Backoff(Duration.ofNanos(1), Duration.ofNanos(1)));
