@@ -66,7 +66,7 @@ public final class Ashlar {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-        StandardOutput output = StandardOutput.ours();
+        StandardOutput output = StandardOutput.ofProcess();
         try {
             CommandLine ashlar =
                     commandLine(
@@ -77,8 +77,8 @@ public final class Ashlar {
                             args);
             int code = execute(ashlar, args);
             ashlar.getOut().flush();
-            output.loss().ifPresent(why -> err.println("ashlar: cannot print the result: " + why));
-            System.exit(output.loss().isPresent() ? Math.max(code, ExitCode.SOFTWARE) : code);
+            output.writeError().ifPresent(why -> err.println("ashlar: cannot print the result: " + why));
+            System.exit(output.writeError().isPresent() ? Math.max(code, ExitCode.SOFTWARE) : code);
         } catch (StorageException e) {
             err.println("ashlar: " + e.getMessage());
             System.exit(ExitCode.USAGE);
@@ -155,7 +155,7 @@ public final class Ashlar {
         DevClusters devClusters = new DevClusters(environment);
         session.fallback(devClusters::find);
         Optional.ofNullable(environment.get(TLS_VARIABLE)).map(Path::of).ifPresent(session::tls);
-        Failures failures = new Failures(session);
+        ErrorHandler failures = new ErrorHandler(session);
         // No option needs picocli's converters for these, and it would load them all.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
@@ -166,18 +166,18 @@ public final class Ashlar {
                 .registerConverter(NbdDevice.class, strictly(NbdDevice::parse))
                 .registerConverter(OneDevice.class, strictly(DeviceOption::parse))
                 .registerConverter(Period.class, strictly(Period::parse))
-                .registerConverter(LocalTime.class, strictly(Scheduling::time))
+                .registerConverter(LocalTime.class, strictly(SnapshotSchedules::time))
                 .registerConverter(PeerAddress.class, strictly(PeerAddress::parse))
                 .registerConverter(PeerList.class, strictly(PeerList::parse))
                 .registerConverter(SnapshotName.class, strictly(SnapshotCommands::parse))
-                .registerConverter(WantedVolume.class, strictly(WantedVolume::parse))
+                .registerConverter(VolumeSpec.class, strictly(VolumeSpec::parse))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(failures)
                 .setParameterExceptionHandler(failures)
                 .setOut(out)
                 .setErr(err);
-        for (String lasting : List.of("server", "metadata", "attach", "runner")) {
-            Optional.ofNullable(ashlar.getSubcommands().get(lasting))
+        for (String daemon : List.of("server", "metadata", "attach", "runner")) {
+            Optional.ofNullable(ashlar.getSubcommands().get(daemon))
                     .ifPresent(command -> command.addMixin("config", new ConfigOption()));
         }
         return ashlar;

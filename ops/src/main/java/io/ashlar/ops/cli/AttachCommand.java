@@ -80,7 +80,7 @@ final class AttachCommand implements Runnable {
 
     @Override
     public void run() {
-        try (Attachment attachment = Attachment.make(wish(), this::addresses)) {
+        try (Attachment attachment = Attachment.make(request(), this::addresses)) {
             session.print(
                     new AttachReport(
                             volume,
@@ -95,7 +95,7 @@ final class AttachCommand implements Runnable {
         }
     }
 
-    private Attachment.Wish wish() {
+    private Attachment.Wish request() {
         try {
             return new Attachment.Wish(
                     volume,

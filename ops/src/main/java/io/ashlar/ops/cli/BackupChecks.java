@@ -29,15 +29,15 @@ final class BackupChecks {
      *
      * @throws StorageException {@code NOT_FOUND} if there is none
      */
-    List<BackupCheckReport.Checked> verify(Optional<String> what) {
-        Optional<SnapshotName> one = what.flatMap(SnapshotName::of);
-        Backups.Listing listing = backups.listing(one.map(SnapshotName::volume).or(() -> what));
+    List<BackupCheckReport.Checked> verify(Optional<String> target) {
+        Optional<SnapshotName> one = target.flatMap(SnapshotName::of);
+        Backups.Listing listing = backups.listing(one.map(SnapshotName::volume).or(() -> target));
         List<BackupCheckReport.Checked> checked =
                 verify(listing, name -> one.isEmpty() || one.get().snapshot().equals(name));
         if (checked.isEmpty()) {
             String wanted =
                     one.map(name -> " '" + name + "'")
-                            .or(() -> what.map(volume -> " of volume '" + volume + "'"))
+                            .or(() -> target.map(volume -> " of volume '" + volume + "'"))
                             .orElse("");
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
@@ -89,9 +89,9 @@ final class BackupChecks {
                 after.stream().filter(backup -> !backup.damage().isEmpty()).toList());
     }
 
-    private static Set<String> names(List<BackupCheckReport.Checked> checked, boolean sound) {
+    private static Set<String> names(List<BackupCheckReport.Checked> checked, boolean intact) {
         return checked.stream()
-                .filter(backup -> backup.damage().isEmpty() == sound)
+                .filter(backup -> backup.damage().isEmpty() == intact)
                 .map(BackupCheckReport.Checked::name)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }

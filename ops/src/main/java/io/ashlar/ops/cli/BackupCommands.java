@@ -72,7 +72,7 @@ final class BackupCommands {
             description =
                     "Saves a snapshot, or a volume as it is now: then a snapshot is taken for it, and deleted afterwards.")
     void create(
-            @Parameters(paramLabel = "VOLUME[@NAME]") String what,
+            @Parameters(paramLabel = "VOLUME[@NAME]") String target,
             @Option(
                             names = "--full",
                             description = "Sends all data, and shares none with earlier backups.")
@@ -82,11 +82,11 @@ final class BackupCommands {
                 store,
                 backups ->
                         new BackupsReport(
-                                List.of(row(backupRun(store).create(backups, what, full)))));
+                                List.of(row(backupRun(store).create(backups, target, full)))));
     }
 
-    private BackupRun backupRun(StoreOptions store) {
-        return new BackupRun(session, err, store.location(), warnings);
+    private BackupCreation backupRun(StoreOptions store) {
+        return new BackupCreation(session, err, store.location(), warnings);
     }
 
     @Command(name = "list", description = "Lists the backups of a volume, or all.")
@@ -132,7 +132,7 @@ final class BackupCommands {
             @Parameters(
                             paramLabel = "VOLUME[@NAME]",
                             description = "The backup; without a name, the newest of the volume.")
-                    String what,
+                    String target,
             @Option(
                             names = "--to",
                             paramLabel = "VOLUME",
@@ -172,17 +172,17 @@ final class BackupCommands {
         if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
             throw usage("restore", "--to-file cannot be combined with --to or --master-key");
         }
-        VolumePolicy policy = PolicyOptions.mirrors(mirrors).withKey(NewKey.from(masterKey));
-        Optional<SnapshotName> name = SnapshotName.of(what);
+        VolumePolicy policy = PolicyOptions.mirrors(mirrors).withKey(VolumeCreation.from(masterKey));
+        Optional<SnapshotName> name = SnapshotName.of(target);
         run(
                 store,
                 backups -> {
                     Backup backup =
                             backups.find(
-                                    name.map(SnapshotName::volume).orElse(what),
+                                    name.map(SnapshotName::volume).orElse(target),
                                     name.map(SnapshotName::snapshot));
-                    RestoreRun restore =
-                            new RestoreRun(session, backups, backup, skipUnreadable, warnings, err);
+                    BackupRestore restore =
+                            new BackupRestore(session, backups, backup, skipUnreadable, warnings, err);
                     return toFile.isPresent()
                             ? restore.toFile(toFile.get(), overwrite)
                             : restore.toVolume(
@@ -211,11 +211,11 @@ final class BackupCommands {
                             paramLabel = "VOLUME[@NAME]",
                             description =
                                     "One backup, or all of a volume; by default, all in the store.")
-                    Optional<String> what,
+                    Optional<String> target,
             @Mixin StoreOptions store) {
         run(
                 store,
-                backups -> new BackupCheckReport(new BackupChecks(backups).verify(what)),
+                backups -> new BackupCheckReport(new BackupChecks(backups).verify(target)),
                 report ->
                         Optional.of(
                                         report.backups().stream()
@@ -305,7 +305,7 @@ final class BackupCommands {
             description =
                     "Deletes one backup, even a damaged one, and frees its space. It asks for confirmation on a terminal.")
     void delete(
-            @Parameters(paramLabel = "VOLUME[@NAME]") String what,
+            @Parameters(paramLabel = "VOLUME[@NAME]") String target,
             @Option(
                             names = "--unfinished",
                             description =
@@ -313,18 +313,18 @@ final class BackupCommands {
                     boolean unfinished,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes,
             @Mixin StoreOptions store) {
-        Optional<SnapshotName> name = SnapshotName.of(what);
+        Optional<SnapshotName> name = SnapshotName.of(target);
         if (name.isPresent() == unfinished) {
             throw usage("delete", "name one backup as VOLUME@NAME, or a VOLUME with --unfinished");
         }
         if (name.isPresent()
                 && !yes
-                && !confirmation.yes("Delete backup '" + what + "' permanently?")) {
+                && !confirmation.confirm("Delete backup '" + target + "' permanently?")) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "backup '" + what + "' was not deleted: the answer was not yes");
+                    "backup '" + target + "' was not deleted: the answer was not yes");
         }
-        String volume = name.map(SnapshotName::volume).orElse(what);
+        String volume = name.map(SnapshotName::volume).orElse(target);
         run(
                 store,
                 backups -> {

@@ -26,16 +26,16 @@ final class BenchCommand implements Runnable {
     private static final Tool FIO = new Tool("fio", "fio").endingWithUs();
 
     /** What fio is asked for. */
-    private record Asked(String name, String pattern, String size, int depth, boolean writes) {}
+    private record Workload(String name, String pattern, String size, int depth, boolean writes) {}
 
-    private static final List<Asked> LOADS =
+    private static final List<Workload> WORKLOADS =
             List.of(
-                    new Asked("4 KiB random read, depth 1", "randread", "4k", 1, false),
-                    new Asked("4 KiB random read, depth 32", "randread", "4k", 32, false),
-                    new Asked("1 MiB read, depth 8", "read", "1M", 8, false),
-                    new Asked("4 KiB random write, depth 1", "randwrite", "4k", 1, true),
-                    new Asked("4 KiB random write, depth 32", "randwrite", "4k", 32, true),
-                    new Asked("1 MiB write, depth 8", "write", "1M", 8, true));
+                    new Workload("4 KiB random read, depth 1", "randread", "4k", 1, false),
+                    new Workload("4 KiB random read, depth 32", "randread", "4k", 32, false),
+                    new Workload("1 MiB read, depth 8", "read", "1M", 8, false),
+                    new Workload("4 KiB random write, depth 1", "randwrite", "4k", 1, true),
+                    new Workload("4 KiB random write, depth 32", "randwrite", "4k", 32, true),
+                    new Workload("1 MiB write, depth 8", "write", "1M", 8, true));
 
     private final Session session;
     private final PrintWriter progress;
@@ -63,28 +63,28 @@ final class BenchCommand implements Runnable {
         VolumeView view = session.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
         List<ServerRow> servers =
                 session.ask(new Query.ListServers(), Answer.Servers.class).servers();
-        String uri = Transfer.uri(view, servers);
+        String uri = ImageTransfer.uri(view, servers);
         List<BenchReport.Load> loads = new ArrayList<>();
-        for (Asked asked : LOADS) {
-            if (write || !asked.writes()) {
-                progress.println(asked.name() + " for " + seconds + " s");
+        for (Workload workload : WORKLOADS) {
+            if (write || !workload.writes()) {
+                progress.println(workload.name() + " for " + seconds + " s");
                 progress.flush();
-                loads.add(measure(uri, asked));
+                loads.add(measure(uri, workload));
             }
         }
         session.print(new BenchReport(volume, uri, loads));
     }
 
-    private BenchReport.Load measure(String uri, Asked asked) {
+    private BenchReport.Load measure(String uri, Workload workload) {
         JsonNode job =
                 FIO.json(
                                 "--name=bench",
                                 "--ioengine=nbd",
                                 "--thread",
                                 "--uri=" + uri,
-                                "--rw=" + asked.pattern(),
-                                "--bs=" + asked.size(),
-                                "--iodepth=" + asked.depth(),
+                                "--rw=" + workload.pattern(),
+                                "--bs=" + workload.size(),
+                                "--iodepth=" + workload.depth(),
                                 "--time_based",
                                 "--runtime=" + seconds,
                                 "--randrepeat=0",
@@ -92,9 +92,9 @@ final class BenchCommand implements Runnable {
                                 "--output-format=json")
                         .get("jobs")
                         .get(0);
-        JsonNode side = job.get(asked.writes() ? "write" : "read");
+        JsonNode side = job.get(workload.writes() ? "write" : "read");
         return new BenchReport.Load(
-                asked.name(),
+                workload.name(),
                 side.get("iops").asDouble(),
                 side.get("bw").asDouble() / 1024,
                 microseconds(side.get("clat_ns").get("percentile")));

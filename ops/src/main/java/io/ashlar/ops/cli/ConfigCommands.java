@@ -94,7 +94,7 @@ final class ConfigCommands {
                             + " can read and delete everything: add --tls DIR, or"
                             + " --trusted-network if nobody else does");
         }
-        MachineFiles files = new MachineFiles(address, peers, name, devices.orElse(List.of()), tls);
+        HostConfigFiles files = new HostConfigFiles(address, peers, name, devices.orElse(List.of()), tls);
         files.write(directory).forEach(file -> session.print(new DoneReport("wrote", file + "")));
     }
 
@@ -111,7 +111,7 @@ final class ConfigCommands {
                     Optional<String> wanted) {
         CommandLine root = spec.root().commandLine();
         OptionsFile file = OptionsFile.read(path);
-        String command = wanted.map(this::known).orElseGet(() -> guess(file));
+        String command = wanted.map(this::requireConfigurable).orElseGet(() -> guess(file));
         ConfigReport report =
                 new ConfigReport(path.toString(), command, file.mistakes(root, command));
         session.print(report);
@@ -141,10 +141,10 @@ final class ConfigCommands {
             description = "Prints a file with all options of server, metadata, runner or attach.")
     void example(@Parameters(paramLabel = "COMMAND") String command) {
         List<String> lines = new ArrayList<>();
-        lines.add("# Options of 'ashlar " + known(command) + "', read by '--config FILE'.");
+        lines.add("# Options of 'ashlar " + requireConfigurable(command) + "', read by '--config FILE'.");
         lines.add("# A line is NAME = VALUE; what follows a # is a comment.");
         for (OptionSpec option : inOrder(options(command))) {
-            if (OptionsFile.inFiles(option)) {
+            if (OptionsFile.allowedInFile(option)) {
                 lines.add("");
                 String description = String.join(" ", option.description());
                 lines.addAll(WRAP.matcher(description).replaceAll("# $1\n").lines().toList());
@@ -187,7 +187,7 @@ final class ConfigCommands {
                 .toList();
     }
 
-    private String known(String command) {
+    private String requireConfigurable(String command) {
         if (!commands().contains(command)) {
             throw new StorageException(
                     ErrorCode.INVALID,

@@ -9,9 +9,9 @@ import java.util.function.UnaryOperator;
  * Asks whoever sits at the terminal before something is done that cannot be undone. Scripts are not
  * asked: they mean what they say.
  *
- * @param person answers a line with a line; empty if nobody is there
+ * @param prompt answers a line with a line; empty if nobody is there
  */
-record Confirmation(Optional<UnaryOperator<String>> person) {
+record Confirmation(Optional<UnaryOperator<String>> prompt) {
 
     /** To the terminal that this process was started on, if any. */
     static Confirmation onTerminal() {
@@ -26,8 +26,8 @@ record Confirmation(Optional<UnaryOperator<String>> person) {
     }
 
     /** Whether to go on; anything but "y" or "yes" means no. */
-    boolean yes(String text) {
-        return person.map(ask -> ask.apply(text + " [y/N] ").strip().toLowerCase(Locale.ROOT))
+    boolean confirm(String text) {
+        return prompt.map(ask -> ask.apply(text + " [y/N] ").strip().toLowerCase(Locale.ROOT))
                 .map(answer -> answer.equals("y") || answer.equals("yes"))
                 .orElse(true);
     }

@@ -53,7 +53,7 @@ final class ConsoleCommand implements Runnable {
                             .formatted(address));
         }
         GroupWatch peers = new GroupWatch(new MetadataGroup(session.group(), session.tls()));
-        session.converse(metadata -> {
+        session.withClient(metadata -> {
             Console console = Console.start(address, new ClusterWatch(metadata, peers::peers));
             Daemon.serve("console on http://" + console.address() + "/", readyFile, console);
             return console;

@@ -6,12 +6,12 @@ import java.time.Duration;
 /** Shows people how far a copy is, a few times a second, on one line. One thread. */
 final class CopyProgress {
 
-    private static final long PAUSE = Duration.ofMillis(250).toNanos();
+    private static final long REDRAW_NANOS = Duration.ofMillis(250).toNanos();
 
     private final boolean shown;
     private final PrintWriter out;
-    private final long begun = System.nanoTime();
-    private long last = begun;
+    private final long startNanos = System.nanoTime();
+    private long last = startNanos;
     private boolean open;
 
     CopyProgress(Session session, PrintWriter out) {
@@ -27,9 +27,9 @@ final class CopyProgress {
      */
     void show(double fraction, long bytes) {
         long now = System.nanoTime();
-        if (shown && (fraction == 1 || now - last > PAUSE)) {
+        if (shown && (fraction == 1 || now - last > REDRAW_NANOS)) {
             last = now;
-            String line = ProgressLine.of(fraction, bytes, Duration.ofNanos(now - begun));
+            String line = ProgressLine.of(fraction, bytes, Duration.ofNanos(now - startNanos));
             out.print("\r" + line);
             out.flush();
             open = true;

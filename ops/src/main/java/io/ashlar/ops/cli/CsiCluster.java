@@ -17,12 +17,12 @@ import java.util.concurrent.locks.LockSupport;
 final class CsiCluster implements Cluster {
 
     /** The callers' own patience is about as long. */
-    private static final Duration SNAPSHOT = Duration.ofSeconds(20);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     /** A living coordinator reads its volumes' rows every second. */
-    private static final Duration HEARING = Duration.ofSeconds(3);
+    private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final long PAUSE_NANOS = 100_000_000;
+    private static final long POLL_NANOS = 100_000_000;
 
     private final MetadataClient metadata;
 
@@ -42,19 +42,19 @@ final class CsiCluster implements Cluster {
 
     @Override
     public void grow(String volume, long bytes) {
-        new Growth(metadata, volume).run(bytes);
-        new Reconnect(metadata, volume).run();
+        new VolumeGrowth(metadata, volume).run(bytes);
+        new ClientReconnect(metadata, volume).run();
     }
 
     @Override
     public void take(SnapshotName name) {
-        new SnapshotCreation(metadata, SNAPSHOT).run(List.of(name));
+        new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(name));
     }
 
     @Override
     public void delete(String volume) {
         Session.accept(
-                new Deletion(metadata, () -> LockSupport.parkNanos(PAUSE_NANOS))
+                new VolumeDeletion(metadata, () -> LockSupport.parkNanos(POLL_NANOS))
                         .run(new Command.DeleteVolume(volume, false)),
                 Answer.Done.class);
     }
@@ -66,11 +66,11 @@ final class CsiCluster implements Cluster {
 
     @Override
     public void awaitHeard(String volume) {
-        long begun = System.nanoTime();
-        Query look = new Query.ShowVolume(volume);
-        while (ask(look, Answer.Volume.class).view().volume().outgrown()
-                && System.nanoTime() - begun < HEARING.toNanos()) {
-            LockSupport.parkNanos(PAUSE_NANOS);
+        long startNanos = System.nanoTime();
+        Query query = new Query.ShowVolume(volume);
+        while (ask(query, Answer.Volume.class).view().volume().outgrown()
+                && System.nanoTime() - startNanos < COORDINATOR_TIMEOUT.toNanos()) {
+            LockSupport.parkNanos(POLL_NANOS);
         }
     }
 

@@ -73,14 +73,14 @@ final class CsiCommand implements Runnable {
             paramLabel = "N",
             defaultValue = "0",
             description = "So many at a time on this machine; 0 for any number.")
-    private int mostVolumes;
+    private int maxVolumes;
 
     @Option(
             names = "--notes",
             paramLabel = "DIR",
             defaultValue = "/run/ashlar/csi",
             description = "Where --attach fuse remembers what is attached (${DEFAULT-VALUE}).")
-    private Path notes = Path.of("");
+    private Path stateDirectory = Path.of("");
 
     @Option(
             names = "--ready-file",
@@ -114,9 +114,9 @@ final class CsiCommand implements Runnable {
                         .findFirst()
                         .orElseThrow(() -> invalid("this installation has no gRPC"));
         Driver.NodeOptions options =
-                new Driver.NodeOptions(node.orElse(""), zone, way, mostVolumes, notes);
+                new Driver.NodeOptions(node.orElse(""), zone, way, maxVolumes, stateDirectory);
         MasterKeys keys = masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
-        session.converse(metadata -> {
+        session.withClient(metadata -> {
             Driver driver =
                     Driver.start(
                             rpc, socket, new CsiCluster(metadata), keys, mode, topology, options);

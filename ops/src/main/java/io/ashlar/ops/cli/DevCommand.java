@@ -44,7 +44,7 @@ final class DevCommand implements Runnable {
             split = ",",
             paramLabel = "NAME:SIZE",
             description = "A volume of three mirrors; made if it is not there.")
-    private List<WantedVolume> volumes = new ArrayList<>();
+    private List<VolumeSpec> volumes = new ArrayList<>();
 
     @Option(
             names = "--dir",
@@ -80,17 +80,17 @@ final class DevCommand implements Runnable {
                     "'dev' talks to itself only and knows no TLS: leave --tls out, or start"
                             + " daemons");
         }
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         EmbeddedCluster cluster = EmbeddedCluster.start(directory.toAbsolutePath(), basePort);
         try {
             session.group(cluster.group());
-            makeMissingVolumes();
+            createMissingVolumes();
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
         }
         Runner runner = Runner.start("dev", cluster.group(), Optional.empty());
-        welcome(cluster, System.nanoTime() - begun);
+        welcome(cluster, System.nanoTime() - startNanos);
         Closeable registration = register(cluster);
         Daemon.serve(
                 "the embedded cluster",
@@ -120,10 +120,10 @@ final class DevCommand implements Runnable {
         }
     }
 
-    private void makeMissingVolumes() {
-        Set<String> there = volumes().stream().map(VolumeRow::name).collect(Collectors.toSet());
-        for (WantedVolume wanted : volumes) {
-            if (!there.contains(wanted.name())) {
+    private void createMissingVolumes() {
+        Set<String> existing = volumes().stream().map(VolumeRow::name).collect(Collectors.toSet());
+        for (VolumeSpec wanted : volumes) {
+            if (!existing.contains(wanted.name())) {
                 CreateVolume create =
                         new CreateVolume(
                                 UUID.randomUUID(), wanted.name(), wanted.size().bytes(), 0, POLICY);

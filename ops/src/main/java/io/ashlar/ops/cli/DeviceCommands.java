@@ -82,7 +82,7 @@ final class DeviceCommands {
             description = "Shows how a device was left and which mirrors are on it.")
     void inspect(@Parameters(paramLabel = "DIR") Path directory) {
         try (DeviceInspector inspector = DeviceInspector.open(directory)) {
-            session.print(DeviceFindings.of(inspector.report()));
+            session.print(DeviceReports.of(inspector.report()));
         }
     }
 
@@ -116,7 +116,7 @@ final class DeviceCommands {
         Survey.write(
                 out,
                 directory
-                        .map(there -> Survey.of(there, devices))
+                        .map(path -> Survey.of(path, devices))
                         .orElseGet(() -> Survey.of(server.orElseThrow(), devices)));
         session.print(new DoneReport("described", out.toString()));
     }
@@ -189,9 +189,9 @@ final class DeviceCommands {
         try (DeviceInspector inspector = DeviceInspector.open(directory)) {
             VerifyReport report =
                     new VerifyReport(
-                            DeviceFindings.of(inspector.report()),
+                            DeviceReports.of(inspector.report()),
                             inspector.damagedCopies(),
-                            DeviceFindings.of(inspector.verify()));
+                            DeviceReports.of(inspector.verify()));
             session.print(report);
             return report.whole() ? ExitCode.OK : ExitCode.SOFTWARE;
         }

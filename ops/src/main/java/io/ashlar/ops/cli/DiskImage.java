@@ -34,7 +34,7 @@ record DiskImage(Path file, String format, long bytes) {
     private static final int CHECK_FOUND_CORRUPTION = 2;
 
     /** What qemu-img reaches without a file, as {@code rbd:pool/image}. */
-    private static final Set<String> ELSEWHERE =
+    private static final Set<String> PROTOCOLS =
             Set.of("rbd", "nbd", "nfs", "ssh", "iscsi", "gluster", "json");
 
     /** A fixed VHD is a raw image with a footer; qemu-img looks only at the start. */
@@ -46,7 +46,7 @@ record DiskImage(Path file, String format, long bytes) {
     private static final long VHD_CYLINDER = 16 * 255 * 512;
 
     /** How files begin that hold an image in a form that no disk has. */
-    private static final Map<String, String> PACKED =
+    private static final Map<String, String> COMPRESSION_MAGIC =
             Map.of(
                     "1f8b08", "gzip",
                     "fd377a585a00", "xz",
@@ -58,22 +58,22 @@ record DiskImage(Path file, String format, long bytes) {
     /**
      * Looks at an image.
      *
-     * @param told its format; else the one that fits, and raw only if no other does
+     * @param givenFormat its format; else the one that fits, and raw only if no other does
      * @throws StorageException {@code INVALID} if nobody told the format and the file is packed, or
      *     would have other files read: the content of a disk may look like such an image
      */
-    static DiskImage of(Tool qemuImg, Path name, Optional<String> told) {
+    static DiskImage of(Tool qemuImg, Path name, Optional<String> givenFormat) {
         Path file = located(name);
         if (file.isAbsolute() && !Files.exists(file)) {
             throw new StorageException(ErrorCode.NOT_FOUND, "there is no file " + name);
         }
-        if (told.isPresent()) {
-            return as(told.get(), file, info(qemuImg, file, "-f", told.get()));
+        if (givenFormat.isPresent()) {
+            return as(givenFormat.get(), file, info(qemuImg, file, "-f", givenFormat.get()));
         }
         JsonNode info = info(qemuImg, file);
         String format = info.get("format").asText();
         if (!format.equals(RAW)) {
-            refuseStrangers(name, file, format, info);
+            refuseExternalFiles(name, file, format, info);
             return as(format, file, info);
         }
         if (!file.isAbsolute()) {
@@ -82,23 +82,23 @@ record DiskImage(Path file, String format, long bytes) {
         if (endsAsVhd(file)) {
             return as("vpc", file, info(qemuImg, file, "-f", "vpc"));
         }
-        packing(file)
-                .ifPresent(packing -> {
+        compression(file)
+                .ifPresent(compression -> {
                     throw new StorageException(
                             ErrorCode.INVALID,
                             "%s is packed with %s: unpack it first, or add --format raw to write it as it is"
-                                    .formatted(name, packing));
+                                    .formatted(name, compression));
                 });
         return as(RAW, file, info);
     }
 
     /** As qemu-img is to be told: a file, unless there is none and the name means another place. */
     static Path located(Path name) {
-        boolean elsewhere =
-                ELSEWHERE.contains(name.toString().split(":", 2)[0])
+        boolean remote =
+                PROTOCOLS.contains(name.toString().split(":", 2)[0])
                         && name.toString().contains(":")
                         && !Files.exists(name);
-        return elsewhere ? name : name.toAbsolutePath();
+        return remote ? name : name.toAbsolutePath();
     }
 
     private static DiskImage as(String format, Path file, JsonNode info) {
@@ -109,16 +109,16 @@ record DiskImage(Path file, String format, long bytes) {
      * Whether a disk of so many bytes can hold it: what a VHD has beyond, to fill its last
      * cylinder, is no content.
      */
-    boolean fits(Tool qemuImg, long room) {
-        long beyond = bytes - room;
-        return beyond <= 0
+    boolean fits(Tool qemuImg, long capacity) {
+        long excess = bytes - capacity;
+        return excess <= 0
                 || (format.equals("vpc")
-                        && beyond < VHD_CYLINDER
+                        && excess < VHD_CYLINDER
                         && qemuImg.says(
                                 "compare",
                                 "--image-opts",
-                                part(room, beyond),
-                                "driver=null-co,read-zeroes=on,size=" + beyond));
+                                part(capacity, excess),
+                                "driver=null-co,read-zeroes=on,size=" + excess));
     }
 
     /** Checks the image's structure, if its format has a check, and reads all of its data. */
@@ -141,10 +141,10 @@ record DiskImage(Path file, String format, long bytes) {
     }
 
     /** Names its first so many bytes, or all if it has fewer, as a source for {@code convert}. */
-    List<String> upTo(long room) {
-        return bytes <= room
+    List<String> upTo(long capacity) {
+        return bytes <= capacity
                 ? List.of("-f", format, file.toString())
-                : List.of("--image-opts", part(0, room));
+                : List.of("--image-opts", part(0, capacity));
     }
 
     private String part(long at, long length) {
@@ -159,7 +159,7 @@ record DiskImage(Path file, String format, long bytes) {
         return qemuImg.json(arguments.toArray(String[]::new));
     }
 
-    private static void refuseStrangers(Path name, Path file, String format, JsonNode info) {
+    private static void refuseExternalFiles(Path name, Path file, String format, JsonNode info) {
         List<String> others = new ArrayList<>();
         info.findValuesAsText("full-backing-filename").forEach(others::add);
         info.findValuesAsText("data-file").forEach(others::add);
@@ -183,9 +183,9 @@ record DiskImage(Path file, String format, long bytes) {
                 .equals(VHD_FOOTER);
     }
 
-    private static Optional<String> packing(Path file) {
+    private static Optional<String> compression(Path file) {
         String start = HexFormat.of().formatHex(bytes(file, 0, 8));
-        return PACKED.entrySet().stream()
+        return COMPRESSION_MAGIC.entrySet().stream()
                 .filter(one -> start.startsWith(one.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst();

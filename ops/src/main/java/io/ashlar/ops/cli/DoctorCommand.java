@@ -32,7 +32,7 @@ import picocli.CommandLine.ExitCode;
                         + " from here. Exit code 1 if it finds something.")
 final class DoctorCommand implements Callable<Integer> {
 
-    private static final int PATIENCE_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 2_000;
 
     private final Session session;
 
@@ -53,7 +53,7 @@ final class DoctorCommand implements Callable<Integer> {
         PeerSurvey survey = session.survey();
         try {
             Answer.Servers servers =
-                    session.converse(
+                    session.withClient(
                             survey,
                             metadata ->
                                     Session.accept(
@@ -63,11 +63,11 @@ final class DoctorCommand implements Callable<Integer> {
             problems.addAll(ClusterCheck.of(servers, DoctorCommand::listens));
             var _ =
                     survey.over()
-                            .completeOnTimeout(false, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                            .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                             .join();
             survey.peers().stream()
                     .filter(peer -> !peer.isReachable() && peer.role() != PeerState.Role.BUSY)
-                    .forEach(peer -> problems.add(away(peer)));
+                    .forEach(peer -> problems.add(unreachable(peer)));
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
@@ -78,7 +78,7 @@ final class DoctorCommand implements Callable<Integer> {
         return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
 
-    private static Warning away(PeerState peer) {
+    private static Warning unreachable(PeerState peer) {
         return new Warning(
                 "metadata",
                 peer.address().toString(),
@@ -87,7 +87,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     private static boolean listens(HostPort address) {
         try (Socket socket = new Socket()) {
-            socket.connect(address.resolve(), PATIENCE_MILLIS);
+            socket.connect(address.resolve(), TIMEOUT_MILLIS);
             return true;
         } catch (IOException e) {
             return false;

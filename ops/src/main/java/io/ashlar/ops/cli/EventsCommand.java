@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 final class EventsCommand implements Runnable {
 
     private static final int PAGE = 1000;
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Session session;
 
@@ -51,7 +51,7 @@ final class EventsCommand implements Runnable {
 
     @Override
     public void run() {
-        session.converse(metadata -> {
+        session.withClient(metadata -> {
             List<NewsRow> rows = new ArrayList<>();
             long next = read(metadata, 1, rows);
             List<NewsRow> newest = rows.subList(Math.max(0, rows.size() - last), rows.size());
@@ -69,7 +69,7 @@ final class EventsCommand implements Runnable {
         List<NewsRow> rows = new ArrayList<>(first);
         long next = from;
         while (rows.stream().map(EventsReport.Event::of).allMatch(session::printLine)) {
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(POLL_NANOS);
             rows.clear();
             try {
                 next = read(metadata, next, rows);
@@ -85,13 +85,13 @@ final class EventsCommand implements Runnable {
     private long read(MetadataClient metadata, long from, List<NewsRow> rows) {
         long next = from;
         while (true) {
-            Answer.News news =
+            Answer.News page =
                     Session.accept(metadata.ask(new Query.ReadNews(next, PAGE)), Answer.News.class);
-            news.rows().stream().filter(this::isWanted).forEach(rows::add);
-            if (news.rows().size() < PAGE) {
-                return news.next();
+            page.rows().stream().filter(this::isWanted).forEach(rows::add);
+            if (page.rows().size() < PAGE) {
+                return page.next();
             }
-            next = news.next();
+            next = page.next();
         }
     }
 

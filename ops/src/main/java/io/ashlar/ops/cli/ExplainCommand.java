@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 final class ExplainCommand implements Callable<Integer> {
 
     /** For metadata peers that are slow; only a frozen one takes it. */
-    private static final long MOMENT_MILLIS = 2_000;
+    private static final long PEER_TIMEOUT_MILLIS = 2_000;
 
     private final Session session;
 
@@ -52,7 +52,7 @@ final class ExplainCommand implements Callable<Integer> {
     public Integer call() {
         PeerSurvey survey = session.survey();
         try {
-            session.print(session.converse(survey, metadata -> explain(metadata, survey)));
+            session.print(session.withClient(survey, metadata -> explain(metadata, survey)));
             return CommandLine.ExitCode.OK;
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
@@ -66,7 +66,7 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private static List<PeerState> peers(PeerSurvey survey) {
-        var _ = survey.over().completeOnTimeout(false, MOMENT_MILLIS, TimeUnit.MILLISECONDS).join();
+        var _ = survey.over().completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         return survey.peers();
     }
 
@@ -77,14 +77,14 @@ final class ExplainCommand implements Callable<Integer> {
         }
         Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
         Answer.Status status = ask(metadata, new Query.ShowStatus(), Answer.Status.class);
-        return one(
+        return explainSubject(
                 metadata,
                 ClusterTables.of(servers, status.settings()).with(Overview.history(metadata)),
                 subject.get());
     }
 
     /** A volume before a server before a device: the first that is called so. */
-    private static ExplainReport one(MetadataClient metadata, ClusterTables cluster, String name) {
+    private static ExplainReport explainSubject(MetadataClient metadata, ClusterTables cluster, String name) {
         if (metadata.ask(new Query.ShowVolume(name)) instanceof Answer.Volume(VolumeView view)) {
             return new ExplainReport(List.of(VolumeDiagnosis.of(view, cluster)), 0);
         }
@@ -107,12 +107,12 @@ final class ExplainCommand implements Callable<Integer> {
                 .findFirst()
                 .or(() ->
                         cluster.devices().values().stream()
-                                .filter(device -> called(device, name))
+                                .filter(device -> matches(device, name))
                                 .map(DeviceRow::server)
                                 .findFirst());
     }
 
-    private static boolean called(DeviceRow device, String name) {
+    private static boolean matches(DeviceRow device, String name) {
         return device.path().equals(name) || device.id().toString().equals(name);
     }
 

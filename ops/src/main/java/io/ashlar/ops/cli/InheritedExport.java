@@ -43,7 +43,7 @@ final class InheritedExport {
             long at,
             long end,
             BlockCipher cipher,
-            long place)
+            long firstBlock)
             throws IOException {
         BlockSet wanted = devices.getFirst().unwritten(clone.id());
         MirrorLabel label = clone.label();
@@ -83,7 +83,7 @@ final class InheritedExport {
                                     at,
                                     end,
                                     cipher,
-                                    place));
+                                    firstBlock));
             label = from.mirror().label();
         }
     }

@@ -78,9 +78,9 @@ final class MetadataCommand implements Runnable {
         Preloading.awaitLog();
         PeerConfig config = config();
         HangupSignal.reads(config.tls().stream().toList());
-        Scraped scraped = new Scraped(metrics);
+        Scraped endpoint = new Scraped(metrics);
         MetadataProcess process = MetadataProcess.start(config);
-        scraped.serve(
+        endpoint.serve(
                 "metadata peer " + config.id() + " on " + process.address(),
                 readyFile,
                 process,
@@ -229,7 +229,7 @@ final class MetadataCommand implements Runnable {
                             paramLabel = "FILE",
                             description = "Where to; replaced as a whole.")
                     Path out) {
-        session.converse(metadata -> {
+        session.withClient(metadata -> {
             TableFiles.export(metadata, out);
             return out;
         });
@@ -316,7 +316,7 @@ final class MetadataCommand implements Runnable {
         CheckReport report =
                 tables.map(file -> TableFiles.check(to -> TableText.read(file, to), described))
                         .orElseGet(() ->
-                                session.converse(metadata ->
+                                session.withClient(metadata ->
                                         TableFiles.check(
                                                 to -> TableExport.copy(metadata, to), described)));
         session.print(report);

@@ -31,7 +31,7 @@ import java.util.Optional;
 final class MirrorExport {
 
     /** Of extents, unless a volume was made with another. */
-    private static final ByteSize USUAL = new ByteSize(VolumePolicy.DEFAULT_EXTENT);
+    private static final ByteSize DEFAULT_EXTENT_SIZE = new ByteSize(VolumePolicy.DEFAULT_EXTENT);
 
     private final DeviceInspector inspector;
     private final InheritedExport inherited;
@@ -74,8 +74,8 @@ final class MirrorExport {
                                         "no mirror " + id + " on this device; " + present()));
         long bytes = mirror.label().extentBlocks() << Blocks.SHIFT;
         // What is encrypted depends on where it is in the volume.
-        long place = mirror.label().key().isPresent() ? part(mirror, extentSize).place : 0;
-        return write(List.of(new Part(mirror, 0, place)), bytes, List.of(), behind(mirror));
+        long volumeOffset = mirror.label().key().isPresent() ? part(mirror, extentSize).volumeOffset : 0;
+        return write(List.of(new Part(mirror, 0, volumeOffset)), bytes, List.of(), behind(mirror));
     }
 
     /** All of a volume that is here: the image is the volume, with gaps where extents are not. */
@@ -104,7 +104,7 @@ final class MirrorExport {
         return write(
                 parts,
                 volumeBytes,
-                missing(here, volumeBytes, extentSize.orElse(USUAL).bytes()),
+                missing(here, volumeBytes, extentSize.orElse(DEFAULT_EXTENT_SIZE).bytes()),
                 behind);
     }
 
@@ -114,9 +114,9 @@ final class MirrorExport {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "how mirror %s is encrypted depends on where it is in its volume: name the volume's --extent-size (%s unless it was made with another)"
-                            .formatted(mirror.id(), USUAL));
+                            .formatted(mirror.id(), DEFAULT_EXTENT_SIZE));
         }
-        long extentBytes = extentSize.orElse(USUAL).bytes();
+        long extentBytes = extentSize.orElse(DEFAULT_EXTENT_SIZE).bytes();
         long at = label.extentIndex() * extentBytes;
         long expected = Math.min(extentBytes, label.volumeBytes() - at);
         if (label.extentBlocks() != Blocks.covering(Math.max(0, expected))) {
@@ -164,9 +164,9 @@ final class MirrorExport {
      * A mirror that is to be exported.
      *
      * @param at which byte of the image it begins
-     * @param place at which byte of the volume
+     * @param volumeOffset at which byte of the volume
      */
-    private record Part(StoredMirror mirror, long at, long place) {
+    private record Part(StoredMirror mirror, long at, long volumeOffset) {
 
         BlockCipher cipher(MasterKeys keys) {
             MirrorLabel label = mirror.label();
@@ -183,7 +183,7 @@ final class MirrorExport {
         try (FileChannel out = FileChannel.open(image, add ? CREATE : CREATE_NEW, SPARSE, WRITE)) {
             for (int i = 0; i < parts.size(); i++) {
                 Part part = parts.get(i);
-                long first = part.place >>> Blocks.SHIFT;
+                long first = part.volumeOffset >>> Blocks.SHIFT;
                 bad.addAll(
                         inspector.export(
                                 part.mirror.id(), out, part.at, bytes, ciphers.get(i), first));
@@ -208,7 +208,7 @@ final class MirrorExport {
                 parts.stream().map(part -> part.mirror.id().value()).toList(),
                 missing,
                 behind || inherited.behind(),
-                DeviceFindings.of(bad),
+                DeviceReports.of(bad),
                 inherited.missing(),
                 inherited.unknown(),
                 inherited.unverified());

@@ -28,7 +28,7 @@ import picocli.CommandLine.ParameterException;
 record OptionsFile(TextFile file, List<Line> lines) {
 
     private static final Pattern COMMENT = Pattern.compile("(^| )#.*");
-    private static final int SIMILAR = 3;
+    private static final int MAX_EDIT_DISTANCE = 2;
 
     /**
      * An option.
@@ -110,11 +110,11 @@ record OptionsFile(TextFile file, List<Line> lines) {
     }
 
     private static Optional<OptionSpec> option(CommandSpec spec, String name) {
-        return Optional.ofNullable(spec.findOption("--" + name)).filter(OptionsFile::inFiles);
+        return Optional.ofNullable(spec.findOption("--" + name)).filter(OptionsFile::allowedInFile);
     }
 
     /** Whether an option may stand in a file: not those that print something and end. */
-    static boolean inFiles(OptionSpec option) {
+    static boolean allowedInFile(OptionSpec option) {
         return !option.usageHelp()
                 && !option.versionHelp()
                 && !option.longestName().equals(ConfigOption.NAME)
@@ -127,9 +127,9 @@ record OptionsFile(TextFile file, List<Line> lines) {
                 + "', which is no option of "
                 + spec.qualifiedName()
                 + spec.options().stream()
-                        .filter(OptionsFile::inFiles)
+                        .filter(OptionsFile::allowedInFile)
                         .map(option -> option.longestName().substring(2))
-                        .filter(known -> distance(known, name) < SIMILAR)
+                        .filter(known -> distance(known, name) <= MAX_EDIT_DISTANCE)
                         .min(Comparator.comparingInt(known -> distance(known, name)))
                         .map(known -> "; '" + known + "' is")
                         .orElse("; see '" + spec.qualifiedName() + " --help'");

@@ -75,7 +75,7 @@ final class OverwriteGuard {
             name = first + "-" + number;
         }
         SnapshotName saved = new SnapshotName(volume, name);
-        session.converse(
+        session.withClient(
                 metadata -> new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(saved)));
         return saved;
     }
@@ -129,7 +129,7 @@ final class OverwriteGuard {
 
     /** The failure of a command that has overwritten a part of the volume. */
     StorageException partial(Throwable cause, String done, Optional<SnapshotName> saved) {
-        return InPart.failure(
+        return PartialFailure.failure(
                 cause,
                 "volume '%s' is %s in part: try again".formatted(volume, done)
                         + saved.map(name -> ", or revert to '" + name + "'").orElse(""));

@@ -44,17 +44,17 @@ final class PolicyOptions {
     private Optional<Long> burst = Optional.empty();
 
     /** What is wanted of a volume that is kept so now. */
-    VolumePolicy of(VolumePolicy now) {
-        VolumeLimits limits = now.limits();
+    VolumePolicy of(VolumePolicy current) {
+        VolumeLimits limits = current.limits();
         return checked(() ->
                 new VolumePolicy(
-                        mirrors.orElse(now.mirrors()),
-                        minInSync.orElse(now.minInSync()),
+                        mirrors.orElse(current.mirrors()),
+                        minInSync.orElse(current.minInSync()),
                         new VolumeLimits(
                                 iops.orElse(limits.iops()),
                                 bandwidth.map(ByteSize::bytes).orElse(limits.bytesPerSecond()),
                                 burst.map(Duration::ofSeconds).orElse(limits.burst())),
-                        now.key()));
+                        current.key()));
     }
 
     /** So many mirrors, and all else as usual. */
@@ -64,13 +64,13 @@ final class PolicyOptions {
 
     /** The same with so many mirrors. */
     static VolumePolicy mirrors(int count, VolumePolicy from) {
-        int least = Math.min(count, from.minInSync());
-        return checked(() -> new VolumePolicy(count, least, from.limits(), from.key()));
+        int minInSync = Math.min(count, from.minInSync());
+        return checked(() -> new VolumePolicy(count, minInSync, from.limits(), from.key()));
     }
 
-    private static VolumePolicy checked(Supplier<VolumePolicy> made) {
+    private static VolumePolicy checked(Supplier<VolumePolicy> policy) {
         try {
-            return made.get();
+            return policy.get();
         } catch (IllegalArgumentException | ArithmeticException e) {
             throw new StorageException(ErrorCode.INVALID, String.valueOf(e.getMessage()), e);
         }

@@ -53,7 +53,7 @@ final class RunnerCommand implements Runnable {
     public void run() {
         Optional<TlsFiles> tls = session.tls();
         HangupSignal.reads(tls.stream().toList());
-        Scraped scraped = new Scraped(metrics);
+        Scraped endpoint = new Scraped(metrics);
         String chosen = name.orElseGet(RunnerCommand::hostName);
         Runner runner = Runner.start(chosen, session.namedGroup(), tls);
         try {
@@ -63,7 +63,7 @@ final class RunnerCommand implements Runnable {
             Thread.currentThread().interrupt();
             return;
         }
-        scraped.serve("runner " + chosen, readyFile, runner, runner::exportMetrics);
+        endpoint.serve("runner " + chosen, readyFile, runner, runner::exportMetrics);
     }
 
     private static String hostName() {

@@ -35,7 +35,7 @@ final class ScheduledBackups {
 
     /** Works through one client of the session's group. */
     static <R> R use(Session session, Function<ScheduledBackups, R> work) {
-        return session.converse(metadata -> work.apply(new ScheduledBackups(metadata)));
+        return session.withClient(metadata -> work.apply(new ScheduledBackups(metadata)));
     }
 
     ScheduledBackupsReport set(List<String> volumes, Recurrence recurrence, BackupTask task) {
@@ -133,7 +133,7 @@ final class ScheduledBackups {
                 volumes.stream()
                         .distinct()
                         .map(name ->
-                                Renewal.view(metadata.ask(new Query.ShowVolume(name)))
+                                CoordinatorRefresh.view(metadata.ask(new Query.ShowVolume(name)))
                                         .volume()
                                         .id())
                         .toList();

@@ -194,10 +194,10 @@ final class ServerCommand implements Runnable {
         Preloading.awaitLog();
         ServerConfig config = config();
         HangupSignal.reads(config.security().reloadables());
-        Scraped scraped = new Scraped(metrics);
+        Scraped endpoint = new Scraped(metrics);
         ServerProcess process = ServerProcess.start(config, session.namedGroup());
         var _ = process.replaced().thenRun(() -> System.exit(1));
-        scraped.serve(
+        endpoint.serve(
                 "server " + name + " on nbd://" + process.nbd(),
                 readyFile,
                 process,

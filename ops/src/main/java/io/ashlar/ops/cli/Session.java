@@ -35,7 +35,7 @@ final class Session {
         MetadataClient connect(List<HostPort> group, Optional<TlsFiles> tls);
     }
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
 
     private final Connector connector;
     private final PrintWriter out;
@@ -135,7 +135,7 @@ final class Session {
 
     /** Asks the group; a rejection becomes an exception. */
     <A extends Answer> A ask(Query query, Class<A> expected) {
-        return converse(metadata -> accept(metadata.ask(query), expected));
+        return withClient(metadata -> accept(metadata.ask(query), expected));
     }
 
     /** The group's cluster. */
@@ -145,7 +145,7 @@ final class Session {
 
     /** All volumes, and how they are if wanted. */
     Answer.Volumes volumes(boolean health) {
-        return converse(metadata -> pages(metadata).all(health));
+        return withClient(metadata -> pages(metadata).all(health));
     }
 
     /** Asks for volumes page by page; a rejection becomes an exception. */
@@ -155,19 +155,19 @@ final class Session {
 
     /** Submits to the group; a rejection becomes an exception. */
     <A extends Answer> A submit(Command command, Class<A> expected) {
-        return converse(metadata -> accept(metadata.submit(command), expected));
+        return withClient(metadata -> accept(metadata.submit(command), expected));
     }
 
     /** Talks to the group through one client, for as long as it can answer. */
-    <R> R converse(Function<MetadataClient, R> talk) {
-        return converse(survey(), talk);
+    <R> R withClient(Function<MetadataClient, R> work) {
+        return withClient(survey(), work);
     }
 
     /** The same where its peers are asked already. */
-    <R> R converse(PeerSurvey survey, Function<MetadataClient, R> talk) {
+    <R> R withClient(PeerSurvey survey, Function<MetadataClient, R> work) {
         try (MetadataClient client =
-                new AttentiveClient(connector.connect(group(), tls()), survey)) {
-            return talk.apply(client);
+                new FailFastClient(connector.connect(group(), tls()), survey)) {
+            return work.apply(client);
         }
     }
 
@@ -176,15 +176,15 @@ final class Session {
      *
      * @throws StorageException the last one, after a minute
      */
-    static <T> T patiently(Supplier<T> question) {
-        long begun = System.nanoTime();
+    static <T> T patiently(Supplier<T> request) {
+        long startNanos = System.nanoTime();
         Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
         while (true) {
             try {
-                return question.get();
+                return request.get();
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.UNAVAILABLE
-                        || System.nanoTime() - begun > PATIENCE.toNanos()) {
+                        || System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
                     throw e;
                 }
                 LockSupport.parkNanos(backoff.next().toNanos());
@@ -207,11 +207,11 @@ final class Session {
     }
 
     /** Prints a result once, or again and again while people look at a terminal. */
-    void print(boolean watch, Supplier<? extends Report> look) {
-        if (watch && format == OutputFormat.TEXT && Screen.isTerminal()) {
-            Screen.repeat(this::show, look);
+    void print(boolean watch, Supplier<? extends Report> report) {
+        if (watch && format == OutputFormat.TEXT && Terminal.isTerminal()) {
+            Terminal.repeat(this::show, report);
         } else {
-            print(look.get());
+            print(report.get());
         }
     }
 

@@ -81,13 +81,13 @@ final class SnapshotCommands {
                             description = "How long to wait for them (${DEFAULT-VALUE}).")
                     long timeout) {
         session.print(
-                session.converse(metadata ->
+                session.withClient(metadata ->
                         new SnapshotCreation(metadata, Duration.ofSeconds(timeout)).run(names)));
     }
 
     @Command(name = "list", description = "Lists the snapshots of a volume, or all.")
     void list(@Parameters(arity = "0..1", paramLabel = "VOLUME") Optional<String> volume) {
-        session.print(session.converse(metadata -> report(metadata, volume)));
+        session.print(session.withClient(metadata -> report(metadata, volume)));
     }
 
     private static SnapshotsReport report(MetadataClient metadata, Optional<String> volume) {
@@ -132,12 +132,12 @@ final class SnapshotCommands {
                                     "The time of day, in UTC, from which periods are counted"
                                             + " (${DEFAULT-VALUE}).")
                     LocalTime at) {
-        session.print(new Scheduling(session).set(volumes, every, keep, at));
+        session.print(new SnapshotSchedules(session).set(volumes, every, keep, at));
     }
 
     @Command(name = "schedules", description = "Lists schedules, and why one has failed.")
     void schedules() {
-        session.print(new Scheduling(session).list());
+        session.print(new SnapshotSchedules(session).list());
     }
 
     @Command(
@@ -158,11 +158,11 @@ final class SnapshotCommands {
         String all = String.join(",", volumes);
         if (snapshots
                 && !yes
-                && !confirmation.yes("Delete all scheduled snapshots of " + all + " for ever?")) {
+                && !confirmation.confirm("Delete all scheduled snapshots of " + all + " for ever?")) {
             throw new StorageException(
                     ErrorCode.INVALID, "the schedules stay: the answer was not yes");
         }
-        new Scheduling(session).end(volumes, every, snapshots);
+        new SnapshotSchedules(session).remove(volumes, every, snapshots);
         session.print(new DoneReport("unscheduled", all));
     }
 
@@ -250,12 +250,12 @@ final class SnapshotCommands {
                                     "Also while a server serves the volume: a client that has it"
                                             + " mounted is confused.")
                     boolean force) {
-        if (!yes && !confirmation.yes("Revert volume '" + name.volume() + "' to '" + name + "'?")) {
+        if (!yes && !confirmation.confirm("Revert volume '" + name.volume() + "' to '" + name + "'?")) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "volume '" + name.volume() + "' stays as it is: the answer was not yes");
         }
-        session.print(new Reversal(session, warnings).run(name, force));
+        session.print(new SnapshotRevert(session, warnings).run(name, force));
         warnings.succeeded();
     }
 
@@ -266,7 +266,7 @@ final class SnapshotCommands {
     void delete(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
             @Option(names = "--yes", description = "Without asking.") boolean yes) {
-        if (!yes && !confirmation.yes("Delete snapshot '" + name + "' for ever?")) {
+        if (!yes && !confirmation.confirm("Delete snapshot '" + name + "' for ever?")) {
             throw new StorageException(
                     ErrorCode.INVALID, "snapshot '" + name + "' stays: the answer was not yes");
         }

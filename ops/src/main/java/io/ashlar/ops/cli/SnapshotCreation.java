@@ -30,19 +30,19 @@ import java.util.concurrent.locks.LockSupport;
 /** Has snapshots planned and waits until their coordinators have taken them: all or none. */
 final class SnapshotCreation {
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /** Of events: a snapshot that has just failed is among them. */
-    private static final int RECENT = 50;
+    private static final int RECENT_EVENTS = 50;
 
     private final MetadataClient metadata;
     private final long deadline;
-    private final Duration patience;
+    private final Duration timeout;
 
-    SnapshotCreation(MetadataClient metadata, Duration patience) {
+    SnapshotCreation(MetadataClient metadata, Duration timeout) {
         this.metadata = metadata;
-        this.patience = patience;
-        this.deadline = System.nanoTime() + patience.toNanos();
+        this.timeout = timeout;
+        this.deadline = System.nanoTime() + timeout.toNanos();
     }
 
     SnapshotsReport run(List<SnapshotName> names) {
@@ -51,7 +51,7 @@ final class SnapshotCreation {
             return awaitTaken(names, planned);
         } catch (StorageException e) {
             throw new StorageException(
-                    e.code(), e.getMessage() + "; " + takeBack(names, planned), e);
+                    e.code(), e.getMessage() + "; " + rollBack(names, planned), e);
         }
     }
 
@@ -77,7 +77,7 @@ final class SnapshotCreation {
 
     /** False if the time is over. */
     private boolean pause() {
-        LockSupport.parkNanos(LOOK.toNanos());
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         return System.nanoTime() - deadline < 0;
     }
 
@@ -111,15 +111,15 @@ final class SnapshotCreation {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "snapshot '%s' was not taken within %d s: %s"
-                                .formatted(name, patience.toSeconds(), suspect(view, now)));
+                                .formatted(name, timeout.toSeconds(), likelyCause(view, now)));
             }
         }
     }
 
     /** Why a snapshot that was planned is there no more: one of those may have failed for all. */
     private StorageException gone(List<SnapshotName> names, SnapshotName name) {
-        if (metadata.ask(new Query.ReadNews(-RECENT, RECENT)) instanceof Answer.News news) {
-            for (NewsRow row : news.rows().reversed()) {
+        if (metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS)) instanceof Answer.News events) {
+            for (NewsRow row : events.rows().reversed()) {
                 if (row.kind() == NewsKind.SNAPSHOT_FAILED
                         && names.contains(new SnapshotName(row.volume(), row.other()))) {
                     return new StorageException(ErrorCode.UNAVAILABLE, EventsReport.message(row));
@@ -130,21 +130,21 @@ final class SnapshotCreation {
                 ErrorCode.CONFLICT, "snapshot '" + name + "' was deleted meanwhile");
     }
 
-    private String suspect(VolumeView view, SnapshotRow snapshot) {
+    private String likelyCause(VolumeView view, SnapshotRow snapshot) {
         return snapshot.group()
-                .flatMap(group -> last(group.first()))
+                .flatMap(group -> slowest(group.first()))
                 .filter(row -> !row.volume().equals(snapshot.volume()))
                 .map(row -> metadata.ask(new Query.ReadVolume(row.volume())))
                 .filter(Answer.Volume.class::isInstance)
                 .map(shown -> ((Answer.Volume) shown).view())
                 .map(other ->
                         "it waits for volume '%s'; %s"
-                                .formatted(other.volume().name(), suspect(other)))
-                .orElseGet(() -> suspect(view));
+                                .formatted(other.volume().name(), likelyCause(other)))
+                .orElseGet(() -> likelyCause(view));
     }
 
     /** The one of a group that is the least far. */
-    private Optional<SnapshotRow> last(SnapshotId group) {
+    private Optional<SnapshotRow> slowest(SnapshotId group) {
         Query query = new Query.AwaitSnapshots(group, SnapshotGroup.Stage.PLANNED);
         return metadata.ask(query) instanceof Answer.Snapshots found
                 ? found.snapshots().stream()
@@ -152,7 +152,7 @@ final class SnapshotCreation {
                 : Optional.empty();
     }
 
-    private static String suspect(VolumeView view) {
+    private static String likelyCause(VolumeView view) {
         return view.volume()
                 .lease()
                 .holder()
@@ -165,10 +165,10 @@ final class SnapshotCreation {
     }
 
     /** What became of them, for people. */
-    private String takeBack(List<SnapshotName> names, List<SnapshotRow> planned) {
+    private String rollBack(List<SnapshotName> names, List<SnapshotRow> planned) {
         try {
             for (int i = 0; i < planned.size(); i++) {
-                takeBack(names.get(i), planned.get(i));
+                rollBack(names.get(i), planned.get(i));
             }
             return "none is kept";
         } catch (StorageException e) {
@@ -177,7 +177,7 @@ final class SnapshotCreation {
     }
 
     /** Not what somebody made meanwhile under the same name. */
-    private void takeBack(SnapshotName name, SnapshotRow planned) {
+    private void rollBack(SnapshotName name, SnapshotRow planned) {
         if (metadata.ask(new Query.ReadVolume(planned.volume())) instanceof Answer.Volume shown
                 && shown.view().namedSnapshots().stream()
                         .anyMatch(s -> s.id().equals(planned.id()))) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Remembers why it could not be written: a {@link java.io.PrintWriter} keeps that to itself. */
 final class StandardOutput extends FilterOutputStream {
 
-    private static final Path OURS = Path.of("/proc/self/fd/1");
+    private static final Path STDOUT = Path.of("/proc/self/fd/1");
 
     /** Of a file's mode: what it is. */
     private static final int TYPE = 0xF000;
@@ -21,25 +21,25 @@ final class StandardOutput extends FilterOutputStream {
     private static final int PIPE = 0x1000;
     private static final int SOCKET = 0xC000;
 
-    private final boolean read;
+    private final boolean piped;
     private volatile Optional<IOException> failure = Optional.empty();
 
     /**
      * Writes on.
      *
-     * @param read whether by another process, which may leave when it has seen enough
+     * @param piped whether by another process, which may leave when it has seen enough
      */
-    StandardOutput(OutputStream out, boolean read) {
+    StandardOutput(OutputStream out, boolean piped) {
         super(out);
-        this.read = read;
+        this.piped = piped;
     }
 
     /** This process's own. */
-    static StandardOutput ours() {
-        return new StandardOutput(new FileOutputStream(FileDescriptor.out), isRead(OURS));
+    static StandardOutput ofProcess() {
+        return new StandardOutput(new FileOutputStream(FileDescriptor.out), isPipe(STDOUT));
     }
 
-    static boolean isRead(Path output) {
+    static boolean isPipe(Path output) {
         try {
             int type = (int) Files.getAttribute(output, "unix:mode") & TYPE;
             return type == PIPE || type == SOCKET;
@@ -64,7 +64,7 @@ final class StandardOutput extends FilterOutputStream {
     }
 
     /** Why somebody misses what was printed; empty if nobody does. */
-    Optional<String> loss() {
-        return failure.filter(_ -> !read).map(Reason::of);
+    Optional<String> writeError() {
+        return failure.filter(_ -> !piped).map(Reason::of);
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 final class StatusCommand implements Runnable {
 
     /** For peers that have not answered when the group has; only a frozen one takes it. */
-    private static final long MOMENT_MILLIS = 1_200;
+    private static final long PEER_TIMEOUT_MILLIS = 1_200;
 
     private final Session session;
 
@@ -28,12 +28,12 @@ final class StatusCommand implements Runnable {
     public void run() {
         PeerSurvey survey = session.survey();
         Answer.Status status =
-                session.converse(
+                session.withClient(
                         survey,
                         metadata ->
                                 Session.accept(
                                         metadata.ask(new ShowStatus()), Answer.Status.class));
-        var _ = survey.over().completeOnTimeout(false, MOMENT_MILLIS, TimeUnit.MILLISECONDS).join();
+        var _ = survey.over().completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
         List<PeerState> peers = survey.peers();
         session.print(
                 StatusReport.of(

@@ -29,13 +29,13 @@ final class TopCommand implements Runnable {
 
     @Override
     public void run() {
-        session.converse(metadata -> {
-            session.print(!once, () -> look(metadata));
+        session.withClient(metadata -> {
+            session.print(!once, () -> report(metadata));
             return metadata;
         });
     }
 
-    private static TopReport look(MetadataClient metadata) {
+    private static TopReport report(MetadataClient metadata) {
         Answer.Servers servers =
                 Session.accept(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
         return TopReport.of(servers.reports().values());

@@ -70,7 +70,7 @@ final class TrainCommand implements Runnable {
                         VolumeReport.of(ask(new ShowVolume(VOLUME), Answer.Volume.class).view()));
                 serve(cluster);
                 session.print(StatusReport.of(ask(new ShowStatus(), Answer.Status.class)));
-                new Rehearsal(directory, cluster.group(), cluster.group().getLast().port() + 1, err)
+                new AotDaemonTraining(directory, cluster.group(), cluster.group().getLast().port() + 1, err)
                         .run();
             } finally {
                 FileTree.delete(directory);
@@ -101,8 +101,8 @@ final class TrainCommand implements Runnable {
     private void handOver(ServerId to) {
         try {
             session.print(
-                    session.converse(
-                            metadata -> new Handover(metadata, VOLUME).run(Optional.of(to))));
+                    session.withClient(
+                            metadata -> new VolumeHandover(metadata, VOLUME).run(Optional.of(to))));
         } catch (StorageException e) {
             LOG.info("not as planned: {}", e.getMessage());
         }

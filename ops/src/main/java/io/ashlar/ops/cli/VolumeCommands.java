@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "volume", description = "Makes, lists, shows and deletes volumes.")
 final class VolumeCommands {
 
-    private static final VolumePolicy USUAL = new VolumePolicy(3, 1);
+    private static final VolumePolicy DEFAULT_POLICY = new VolumePolicy(3, 1);
 
     private final Session session;
     private final PrintWriter progress;
@@ -77,7 +77,7 @@ final class VolumeCommands {
                                     "Encrypts the volume. The first master key of the file wraps"
                                             + " its key.")
                     Optional<Path> masterKey) {
-        Optional<WrappedKey> key = NewKey.from(masterKey);
+        Optional<WrappedKey> key = VolumeCreation.from(masterKey);
         // One request id for all attempts of this invocation: a retry makes no second volume.
         CreateVolume command =
                 new CreateVolume(
@@ -85,15 +85,15 @@ final class VolumeCommands {
                         name,
                         size.bytes(),
                         extentSize.bytes(),
-                        policy.of(USUAL).withKey(key));
-        VolumeView made = NewKey.make(session, command);
-        if (!made.volume().policy().equals(command.policy())) {
+                        policy.of(DEFAULT_POLICY).withKey(key));
+        VolumeView created = VolumeCreation.make(session, command);
+        if (!created.volume().policy().equals(command.policy())) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
                     "volume '%s' is made, but without limits: the metadata group runs a version that knows none; upgrade it, then use 'volume set'"
                             .formatted(name));
         }
-        session.print(VolumeReport.of(made));
+        session.print(VolumeReport.of(created));
     }
 
     @Command(
@@ -132,11 +132,11 @@ final class VolumeCommands {
         }
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
         if (session.format() == OutputFormat.JSON) {
-            session.converse(metadata -> streamJson(metadata, wanted));
+            session.withClient(metadata -> streamJson(metadata, wanted));
         } else if (watch) {
-            session.print(watch, () -> session.converse(metadata -> all(metadata, wanted)));
+            session.print(watch, () -> session.withClient(metadata -> all(metadata, wanted)));
         } else {
-            session.converse(metadata -> stream(metadata, wanted));
+            session.withClient(metadata -> stream(metadata, wanted));
         }
     }
 
@@ -173,8 +173,8 @@ final class VolumeCommands {
     @Command(name = "show", description = "Shows a volume's tables and which mirrors are in sync.")
     void show(@Parameters(paramLabel = "NAME") String name) {
         session.print(
-                session.converse(metadata -> {
-                    VolumeView view = Renewal.view(metadata.ask(new ShowVolume(name)));
+                session.withClient(metadata -> {
+                    VolumeView view = CoordinatorRefresh.view(metadata.ask(new ShowVolume(name)));
                     VolumeReport report = VolumeReport.of(view).withBackups(metadata);
                     return view.volume()
                             .origin()
@@ -184,7 +184,7 @@ final class VolumeCommands {
     }
 
     private static String name(MetadataClient metadata, Origin origin) {
-        VolumeView view = Renewal.view(metadata.ask(new ReadVolume(origin.volume())));
+        VolumeView view = CoordinatorRefresh.view(metadata.ask(new ReadVolume(origin.volume())));
         return view.volume().name()
                 + "@"
                 + view.snapshots().stream()
@@ -210,10 +210,10 @@ final class VolumeCommands {
             @Option(names = "--reconnect", description = "Then do as 'volume reconnect' does.")
                     boolean reconnect) {
         session.print(
-                session.converse(metadata -> {
-                    VolumeReport grown = new Growth(metadata, name).run(size.bytes());
+                session.withClient(metadata -> {
+                    VolumeReport grown = new VolumeGrowth(metadata, name).run(size.bytes());
                     if (reconnect) {
-                        new Reconnect(metadata, name).run();
+                        new ClientReconnect(metadata, name).run();
                     }
                     return grown;
                 }));
@@ -226,12 +226,12 @@ final class VolumeCommands {
                             + " without an error at them. Mirrors come and go after that.")
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
         session.print(
-                session.converse(metadata -> {
-                    VolumeRow row = Renewal.view(metadata.ask(new ShowVolume(name))).volume();
+                session.withClient(metadata -> {
+                    VolumeRow row = CoordinatorRefresh.view(metadata.ask(new ShowVolume(name))).volume();
                     ConfigureVolume command =
                             new ConfigureVolume(row.id(), row.policy(), policy.of(row.policy()));
-                    VolumeView changed = Renewal.view(metadata.submit(command));
-                    return VolumeReport.of(Renewal.await(metadata, changed));
+                    VolumeView changed = CoordinatorRefresh.view(metadata.submit(command));
+                    return VolumeReport.of(CoordinatorRefresh.await(metadata, changed));
                 }));
     }
 
@@ -255,8 +255,8 @@ final class VolumeCommands {
         }
         MasterKeys keys = MasterKeys.open(masterKey);
         List<String> done =
-                session.converse(metadata -> {
-                    Rewrapping rewrapping = new Rewrapping(metadata, keys);
+                session.withClient(metadata -> {
+                    KeyRewrap rewrapping = new KeyRewrap(metadata, keys);
                     return name.map(rewrapping::one).orElseGet(rewrapping::all);
                 });
         session.print(new RekeyReport(keys.current().name(), done));
@@ -269,7 +269,7 @@ final class VolumeCommands {
                             + " is answered. Those that connect again, as qemu with reconnect-delay, see"
                             + " its size.")
     void reconnect(@Parameters(paramLabel = "NAME") String name) {
-        session.print(session.converse(metadata -> new Reconnect(metadata, name).run()));
+        session.print(session.withClient(metadata -> new ClientReconnect(metadata, name).run()));
     }
 
     @Command(
@@ -286,7 +286,7 @@ final class VolumeCommands {
                             paramLabel = "NODE",
                             description = "From this one alone; else from all.")
                     Optional<String> node) {
-        session.print(session.converse(metadata -> new Unpublication(metadata, name).run(node)));
+        session.print(session.withClient(metadata -> new VolumePublication(metadata, name).run(node)));
     }
 
     @Command(
@@ -310,7 +310,7 @@ final class VolumeCommands {
         Warnings warnings = new Warnings(session, progress);
         session.print(
                 transfer(name)
-                        .in(file, format, new OverwriteGuard(session, name, warnings), options));
+                        .importFrom(file, format, new OverwriteGuard(session, name, warnings), options));
         warnings.succeeded();
     }
 
@@ -324,11 +324,11 @@ final class VolumeCommands {
                             paramLabel = "FORMAT",
                             description = "raw, qcow2 or another of qemu-img (${DEFAULT-VALUE}).")
                     String format) {
-        session.print(transfer(name).out(file, format));
+        session.print(transfer(name).exportTo(file, format));
     }
 
-    private Transfer transfer(String name) {
-        return new Transfer(
+    private ImageTransfer transfer(String name) {
+        return new ImageTransfer(
                 session.ask(new ShowVolume(name), Answer.Volume.class).view(),
                 session.ask(new ListServers(), Answer.Servers.class).servers(),
                 session.format() == OutputFormat.JSON ? _ -> {} : this::showProgress);
@@ -351,8 +351,8 @@ final class VolumeCommands {
                             description = "Else the server with the most of its mirrors.")
                     Optional<String> to) {
         session.print(
-                session.converse(
-                        metadata -> new Handover(metadata, name).run(to.map(ServerId::new))));
+                session.withClient(
+                        metadata -> new VolumeHandover(metadata, name).run(to.map(ServerId::new))));
     }
 
     @Command(
@@ -383,9 +383,9 @@ final class VolumeCommands {
                     String operator,
             @Option(names = "--accept-loss", description = "Do it.") boolean accept) {
         OverrideReport report =
-                session.converse(metadata -> {
-                    VolumeOverride resort = new VolumeOverride(metadata, name, mirror);
-                    return accept ? resort.accept(operator, reason) : resort.explain();
+                session.withClient(metadata -> {
+                    VolumeOverride override = new VolumeOverride(metadata, name, mirror);
+                    return accept ? override.accept(operator, reason) : override.explain();
                 });
         session.print(report);
         return report.done() ? 0 : 1;
@@ -406,13 +406,13 @@ final class VolumeCommands {
                                     "Does not ask. Only who types the command is asked, never a"
                                             + " script.")
                     boolean yes) {
-        if (!yes && session.format() == OutputFormat.TEXT && Screen.isTyped()) {
-            Screen.confirm("Delete volume '" + name + "' with all that it holds?");
+        if (!yes && session.format() == OutputFormat.TEXT && Terminal.isInteractive()) {
+            Terminal.confirm("Delete volume '" + name + "' with all that it holds?");
         }
         Runnable pause = () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        session.converse(metadata ->
+        session.withClient(metadata ->
                 Session.accept(
-                        new Deletion(metadata, pause).run(new DeleteVolume(name, force, snapshots)),
+                        new VolumeDeletion(metadata, pause).run(new DeleteVolume(name, force, snapshots)),
                         Answer.Done.class));
         session.print(new DoneReport("deleted", name));
     }

@@ -89,7 +89,7 @@ final class VolumeOverride {
             ServerRow server = Optional.ofNullable(view.servers().get(at.server())).orElseThrow();
             DeviceRow device = Optional.ofNullable(devices.get(at.device())).orElseThrow();
             boolean inSync = extent.current().contains(mirror);
-            boolean well =
+            boolean healthy =
                     server.state() == ServerState.ALIVE && device.state() == DeviceState.ONLINE;
             mirrors.add(
                     new OverrideReport.Mirror(
@@ -99,7 +99,7 @@ final class VolumeOverride {
                             device.path(),
                             device.state(),
                             inSync,
-                            mirror.equals(chosen) || (member && inSync && well)));
+                            mirror.equals(chosen) || (member && inSync && healthy)));
         }
         return new OverrideReport(
                 volume, extent.id().value(), extent.index(), chosen.value(), done, mirrors);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class BenchCommandTest {
 
     @Test
-    void findsLatenciesWhereNumbersHaveAComma() throws IOException {
+    void parsesLatenciesInALocaleWithDecimalCommas() throws IOException {
         Locale before = Locale.getDefault();
         Locale.setDefault(Locale.GERMANY);
         try {

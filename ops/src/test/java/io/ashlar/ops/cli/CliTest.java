@@ -162,7 +162,7 @@ class CliTest {
     }
 
     @Test
-    void saysAtOnceAndLaterWhyADrainCannotEnd() throws Exception {
+    void reportsWhyADrainCannotFinish() throws Exception {
         run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "3");
 
         assertEquals(0, run("server", "drain", "server-2"), () -> err);
@@ -176,7 +176,7 @@ class CliTest {
     }
 
     @Test
-    void showsVolumesThatMissAServer() throws Exception {
+    void showsDegradedVolumes() throws Exception {
         run("volume", "create", "demo", "--size", "1GiB", "--mirrors", "3");
         catalog.submit(new ExpireServer(new ServerId("server-3"), 3));
 
@@ -191,7 +191,7 @@ class CliTest {
     }
 
     @Test
-    void forgetsWhatIsGoneForGood() throws Exception {
+    void removesLostServersAndDevices() throws Exception {
         assertEquals(1, run("server", "remove", "server-3"));
         assertTrue(err.contains("alive"), err);
         catalog.submit(new ExpireServer(new ServerId("server-3"), 3));
@@ -209,7 +209,7 @@ class CliTest {
     }
 
     @Test
-    void settingsWithoutOneShowsWhatIsSet() {
+    void settingsWithoutOptionsShowsTheCurrentValues() {
         assertEquals(0, run("settings", "--repair-after", "77"), () -> err);
         assertEquals(0, run("settings"), () -> err);
         assertTrue(out.contains("after 77 s"), out);
@@ -258,7 +258,7 @@ class CliTest {
     }
 
     @Test
-    void refusesSizesAndMirrorsThatCannotBe() {
+    void refusesInvalidSizesAndMirrorCounts() {
         String[][] requests = {
             {"--size", "0"},
             {"--size", "1000"},
@@ -303,7 +303,7 @@ class CliTest {
     }
 
     @Test
-    void wrongUsageIsJsonForWhoAsksForIt() throws Exception {
+    void printsUsageErrorsAsJsonOnRequest() throws Exception {
         for (String[] words :
                 new String[][] {
                     {"-o", "json", "volume", "create", "demo"},
@@ -365,7 +365,7 @@ class CliTest {
     }
 
     @Test
-    void eventsTellWhatHappenedToAVolumeOrServer() throws Exception {
+    void filtersEventsByVolumeOrServer() throws Exception {
         assertEquals(0, run("volume", "create", "db", "--size", "1GiB"));
         catalog.submit(new ExpireServer(new ServerId("server-2"), 2));
         assertEquals(0, run("events", "--server", "server-2", "--json"));

@@ -182,7 +182,7 @@ final class CloneExportTest {
     }
 
     @Test
-    void anAbandonedCutOfTheSnapshotIsNotUsed() throws IOException {
+    void anAbandonedSnapshotPointIsNotUsed() throws IOException {
         cloneOfASecondAttempt(
                 new Lineage(1, 2, 1, Long.MAX_VALUE).withOriginCut(1, new Position(1, 4)));
 
@@ -191,7 +191,7 @@ final class CloneExportTest {
     }
 
     @Test
-    void anAbandonedCutIsNotUsedEvenIfNoDeviceHasTheFinalOne() throws IOException {
+    void anAbandonedSnapshotPointIsNotUsedEvenIfNoDeviceHasTheFinalOne() throws IOException {
         cloneOfASecondAttempt(
                 new Lineage(1, 2, 1, Long.MAX_VALUE).withOriginCut(1, new Position(1, 4)));
 
@@ -203,7 +203,7 @@ final class CloneExportTest {
     }
 
     @Test
-    void withoutThePositionOfTheSnapshotTheLatestCutIsUsedAndTheExportFails() throws IOException {
+    void withoutThePositionOfTheSnapshotTheLatestPointIsUsedAndTheExportFails() throws IOException {
         cloneOfASecondAttempt(new Lineage(1, 2, 1, Long.MAX_VALUE));
 
         ExportReport report = export("v7", "clone", "far", "later");

@@ -185,7 +185,7 @@ class DeviceCliTest {
     }
 
     @Test
-    void exportsWhatIsHereOfAVolumeSparsely() throws IOException {
+    void exportsTheLocalExtentsOfAVolumeSparsely() throws IOException {
         Path image = scratch.resolve("image");
 
         JsonNode done =
@@ -231,7 +231,7 @@ class DeviceCliTest {
     }
 
     @Test
-    void saysWhatIsHereWhenSomethingElseIsAskedFor() {
+    void listsTheMirrorsWhenTheRequestedOneIsMissing() {
         String image = scratch.resolve("image").toString();
         String dir = device.toString();
 
@@ -246,7 +246,7 @@ class DeviceCliTest {
     }
 
     @Test
-    void looksAtADeviceThatCannotBeWritten() throws IOException {
+    void inspectsAReadOnlyDevice() throws IOException {
         List<Path> files;
         try (var entries = Files.list(device)) {
             files = entries.sorted().toList();
@@ -269,7 +269,7 @@ class DeviceCliTest {
     }
 
     @Test
-    void refusesWhatIsNoDeviceOrNotWhole() throws IOException {
+    void refusesAMissingOrIncompleteDevice() throws IOException {
         String dir = device.toString();
         refused(words("device", "inspect", scratch.resolve("none").toString()), "none", "mounted");
         refused(words("device", "inspect", scratch.toString()), "no Ashlar device");

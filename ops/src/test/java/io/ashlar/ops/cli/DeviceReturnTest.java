@@ -70,7 +70,7 @@ class DeviceReturnTest {
     }
 
     @Test
-    void itsServerComesBackWhenTheOldOneIsGone() throws IOException {
+    void adoptsTheServerOnceTheOldOneHasExpired() throws IOException {
         assertEquals(1, adopt(device));
         assertTrue(printed.contains("'s1' runs at 192.0.2.1:10808"), printed);
 
@@ -86,7 +86,7 @@ class DeviceReturnTest {
     }
 
     @Test
-    void whatIsNoDeviceHasNoServer() {
+    void refusesToAdoptADirectoryThatIsNotADevice() {
         assertEquals(1, adopt(directory));
         assertTrue(printed.contains("is its disk mounted?"), printed);
     }

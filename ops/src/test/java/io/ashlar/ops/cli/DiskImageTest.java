@@ -69,7 +69,7 @@ class DiskImageTest {
         "vpc, 'subformat=dynamic,force_size=on'",
         "vpc, 'subformat=fixed,force_size=on'"
     })
-    void isWhatItIsWhateverItsName(String format, String option) {
+    void detectsTheFormatRegardlessOfTheFileName(String format, String option) {
         Path file = made("image.img", "-f", format, "-o", option);
         assertEquals(new DiskImage(file, format, 4 * MIB), look(file));
     }
@@ -83,14 +83,14 @@ class DiskImageTest {
     }
 
     @Test
-    void isWhatTheUserSaysThoughItLooksLikeSomethingElse() {
+    void aGivenFormatOverridesDetection() {
         Path file = made("a.qcow2", "-f", "qcow2");
         assertEquals("raw", DiskImage.of(QEMU_IMG, file, Optional.of("raw")).format());
     }
 
     /** Else a guest could write such a start to its disk, and have a file of the host read. */
     @Test
-    void takesNothingFromOtherFilesUnlessTheFormatIsTold() {
+    void refusesBackingFilesUnlessTheFormatIsGiven() {
         Path secret = made("secret", "-f", "raw");
         Path file = made("a.img", "-f", "qcow2", "-b", secret.toString(), "-F", "raw");
         String why = refusal(file);
@@ -99,7 +99,7 @@ class DiskImageTest {
     }
 
     @Test
-    void isNotWrittenPacked() throws IOException {
+    void refusesCompressedFiles() throws IOException {
         Path file = directory.resolve("disk.img");
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(new byte[4096]);

@@ -118,7 +118,7 @@ class LauncherTest {
 
     /** They hold the list of all that changed, which may be long. */
     @Test
-    void whatComparesSnapshotsHasRoomForTheResult() throws Exception {
+    void commandsThatCompareSnapshotsGetALargerHeap() throws Exception {
         Path launcher = install(scratch.resolve("bin"));
         Files.createDirectories(scratch.resolve("lib"));
         Files.writeString(scratch.resolve("lib/some.jar"), "");
@@ -130,7 +130,7 @@ class LauncherTest {
 
     /** More names than a pipe holds: what reads the first must not end the launcher. */
     @Test
-    void manyJarsInALongPathAreNoObstacle() throws Exception {
+    void startsWithManyJarsInALongPath() throws Exception {
         Path launcher = install(scratch.resolve("bin"));
         Files.createDirectories(scratch.resolve("lib"));
         int length = scratch.toString().length() + "/bin/../lib/100.jar".length();

@@ -100,7 +100,7 @@ class OptionsFileTest {
     }
 
     @Test
-    void whatAnEditorOfWindowsSavesMeansTheSame() throws IOException {
+    void readsAFileSavedOnWindows() throws IOException {
         Path saved =
                 Files.write(
                         scratch.resolve("saved"),
@@ -160,7 +160,7 @@ class OptionsFileTest {
     }
 
     @Test
-    void aMachineGetsTheFilesOfItsPlace() throws IOException {
+    void initWritesTheFilesForOneHost() throws IOException {
         String[] init = {
             "config", "init", "--peers", "a,b,c", "--address", "b", "--to", scratch.toString()
         };

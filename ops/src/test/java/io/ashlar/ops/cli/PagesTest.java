@@ -59,7 +59,7 @@ class PagesTest {
     }
 
     @Test
-    void theRecipeForQemuGivesSpaceBackAndStopsAGuestWithoutRoom() {
+    void theQemuExampleDiscardsAndPausesTheGuestWhenFull() {
         String recipes =
                 String.join(
                         "\n",

@@ -195,7 +195,7 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void takesBackWhatIsHalfMade() throws Exception {
+    void rollsBackAnIncompleteSnapshot() throws Exception {
         dead.add("log");
         assertEquals(1, run("snapshot", "create", "data@a", "log@a", "--timeout", "0"));
         assertTrue(err.contains("'data@a' was not taken"), err);
@@ -231,7 +231,7 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void waitsForANewLeaderToHearOfItsServers() {
+    void waitsUntilANewLeaderKnowsItsServers() {
         catalog.ask(new Query.Heartbeat(SERVER, 6, ABLE)); // the word of another process counts not
         heard = false;
         assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
@@ -269,7 +269,7 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void refusesWhatIsNoSchedule() {
+    void refusesInvalidSchedules() {
         assertEquals(2, run("snapshot", "schedule", "data", "--every", "1h"));
         assertEquals(2, run("snapshot", "schedule", "data", "--every", "0", "--keep", "1"));
         assertTrue(err.contains("'0' is no period"), err);
@@ -285,7 +285,7 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void refusesWhatIsNoSnapshotOrTaken() {
+    void refusesInvalidAndDuplicateNames() {
         for (String wrong : List.of("data", "@a", "data@")) {
             assertEquals(2, run("snapshot", "create", wrong), wrong);
             assertTrue(err.contains("VOLUME@NAME"), err);
@@ -300,7 +300,7 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void aVolumeEndsWithItsSnapshotsOnlyIfThatIsSaid() {
+    void deletesAVolumeWithSnapshotsOnlyOnRequest() {
         run("snapshot", "create", "data@a");
         assertEquals(1, run("volume", "delete", "data", "--force"));
         assertTrue(err.contains("1 snapshot") && err.contains("--snapshots"), err);
@@ -308,14 +308,14 @@ class SnapshotCliTest implements MetadataClient {
     }
 
     @Test
-    void somebodyAtTheTerminalIsAsked() {
+    void promptsOnATerminal() {
         List<String> asked = new ArrayList<>();
-        assertTrue(new Confirmation(Optional.empty()).yes("Delete?"));
+        assertTrue(new Confirmation(Optional.empty()).confirm("Delete?"));
         for (String answer : List.of("y", " Yes ")) {
-            assertTrue(answering(answer, asked).yes("Delete?"), answer);
+            assertTrue(answering(answer, asked).confirm("Delete?"), answer);
         }
         for (String answer : List.of("", "n", "yesterday")) {
-            assertFalse(answering(answer, asked).yes("Delete?"), answer);
+            assertFalse(answering(answer, asked).confirm("Delete?"), answer);
         }
         assertEquals("Delete? [y/N] ", asked.getFirst());
     }

@@ -13,24 +13,24 @@ import org.junit.jupiter.api.Test;
 
 class StandardOutputTest {
 
-    private static Optional<String> printed(String where, boolean read) throws IOException {
+    private static Optional<String> printed(String where, boolean piped) throws IOException {
         try (FileOutputStream to = new FileOutputStream(where)) {
-            StandardOutput output = new StandardOutput(to, read);
+            StandardOutput output = new StandardOutput(to, piped);
             PrintWriter out = new PrintWriter(output, true, StandardCharsets.UTF_8);
             out.println("a report");
-            return output.loss();
+            return output.writeError();
         }
     }
 
     @Test
-    void tellsOfAFullDisk() throws IOException {
-        assertTrue(printed("/dev/full", StandardOutput.isRead(Path.of("/dev/full"))).isPresent());
+    void reportsAFullDisk() throws IOException {
+        assertTrue(printed("/dev/full", StandardOutput.isPipe(Path.of("/dev/full"))).isPresent());
         assertEquals(Optional.empty(), printed("/dev/null", false));
     }
 
     /** As {@code | head} does. */
     @Test
-    void isQuietOfAReaderThatHasLeft() throws IOException {
+    void ignoresAClosedPipe() throws IOException {
         assertEquals(Optional.empty(), printed("/dev/full", true));
     }
 }

@@ -29,7 +29,7 @@ class SubcommandsTest {
     }
 
     @Test
-    void aCommandIsMadeAloneUnlessItLooksAtTheOthers() {
+    void buildsOnlyTheNamedCommandUnlessItNeedsTheOthers() {
         Set<String> all = known();
         for (String name : all) {
             boolean looks = Set.of("config", "completion", "train").contains(name);
@@ -39,7 +39,7 @@ class SubcommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--help", "volum", "--tls", "@file"})
-    void helpAndMistakesKnowAll(String word) {
+    void helpAndUsageErrorsBuildAllCommands(String word) {
         assertEquals(known(), known(word));
     }
 

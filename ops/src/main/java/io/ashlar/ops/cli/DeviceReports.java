@@ -11,9 +11,9 @@ import io.ashlar.ops.report.VerifyReport;
 import java.util.List;
 
 /** What an inspector found, as commands print it. */
-final class DeviceFindings {
+final class DeviceReports {
 
-    private DeviceFindings() {}
+    private DeviceReports() {}
 
     static DeviceInspection of(DeviceReport found) {
         return new DeviceInspection(
@@ -26,7 +26,7 @@ final class DeviceFindings {
                 found.bootId(),
                 found.nextRecord(),
                 found.syncedThrough(),
-                found.mirrors().stream().map(DeviceFindings::of).toList());
+                found.mirrors().stream().map(DeviceReports::of).toList());
     }
 
     private static DeviceInspection.Mirror of(DeviceReport.MirrorCount count) {
@@ -46,12 +46,12 @@ final class DeviceFindings {
                 mirror.standing().roster().inSync().contains(mirror.id()),
                 mirror.standing().roster().setVersion(),
                 mirror.standing().roster().inSync().stream().map(m -> m.value()).toList(),
-                mirror.standing().roster().history().stream().map(DeviceFindings::of).toList(),
+                mirror.standing().roster().history().stream().map(DeviceReports::of).toList(),
                 mirror.stale().size(),
                 count.dataBlocks(),
                 count.zeroBlocks(),
                 count.lostBlocks(),
-                mirror.cuts().stream().map(DeviceFindings::of).toList(),
+                mirror.cuts().stream().map(DeviceReports::of).toList(),
                 count.oldBlocks());
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exporting over an earlier image. */
-class NewImageTest {
+class ImageReplacementTest {
 
     @TempDir private Path directory;
     private Path image = Path.of("");
@@ -43,12 +43,12 @@ class NewImageTest {
     }
 
     @Test
-    void theEarlierOneStaysUntilTheNewOneIsWhole() throws IOException {
+    void keepsTheOldImageUntilTheNewOneIsComplete() throws IOException {
         StorageException full = new StorageException(ErrorCode.NO_SPACE, "the disk is full");
         assertThrows(
                 StorageException.class,
                 () ->
-                        NewImage.write(
+                        ImageReplacement.write(
                                 image,
                                 file -> {
                                     put(file, "ne");
@@ -57,7 +57,7 @@ class NewImageTest {
         assertEquals("earlier", Files.readString(image));
         assertEquals(List.of(image), files());
 
-        NewImage.write(image, file -> put(file, "new"));
+        ImageReplacement.write(image, file -> put(file, "new"));
         assertEquals("new", Files.readString(image));
         assertEquals(List.of(image), files());
         assertEquals(
@@ -65,18 +65,18 @@ class NewImageTest {
     }
 
     @Test
-    void aLinkGoesOnLeadingToTheImage() throws IOException {
+    void preservesASymbolicLink() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("latest"), image);
-        NewImage.write(link, file -> put(file, "new"));
+        ImageReplacement.write(link, file -> put(file, "new"));
         assertEquals("new", Files.readString(image));
         assertEquals(image, Files.readSymbolicLink(link));
     }
 
     /** Devices, and what qemu-img reaches without a file. */
     @Test
-    void whatIsNoFileIsWrittenWhereItIs() {
+    void writesOtherTargetsInPlace() {
         for (Path place : List.of(Path.of("/dev/null"), Path.of("rbd:pool/image"))) {
-            NewImage.write(place, file -> assertEquals(place, file));
+            ImageReplacement.write(place, file -> assertEquals(place, file));
         }
     }
 }

@@ -12,26 +12,26 @@ import io.ashlar.metadata.raft.PeerSurvey;
  * A client for people: each call ends when the group's peers show that no answer can come, and says
  * what has become of a command.
  */
-final class AttentiveClient implements MetadataClient {
+final class FailFastClient implements MetadataClient {
 
     private final MetadataClient group;
-    private final Surveys peers;
+    private final PeerProbes peers;
 
     /**
      * Calls the group through another client, which it closes.
      *
      * @param peers what they say of themselves
      */
-    AttentiveClient(MetadataClient group, PeerSurvey peers) {
+    FailFastClient(MetadataClient group, PeerSurvey peers) {
         this.group = group;
-        this.peers = new Surveys(peers);
+        this.peers = new PeerProbes(peers);
     }
 
     @Override
     public Answer submit(Command command) {
-        Question<Answer> question = new Question<>(peers, () -> group.submit(command));
+        PendingRequest<Answer> request = new PendingRequest<>(peers, () -> group.submit(command));
         try {
-            return question.answerOfStarting();
+            return request.answerAllowingStartup();
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;
@@ -39,7 +39,7 @@ final class AttentiveClient implements MetadataClient {
             throw new StorageException(
                     e.code(),
                     e.getMessage()
-                            + (question.mayHaveArrived()
+                            + (request.mayHaveArrived()
                                     ? "; it may still do what was asked when it answers again, so"
                                             + " look before you repeat it"
                                     : "; nothing was changed"),
@@ -49,7 +49,7 @@ final class AttentiveClient implements MetadataClient {
 
     @Override
     public Answer ask(Query query) {
-        return new Question<>(peers, () -> group.ask(query)).answer();
+        return new PendingRequest<>(peers, () -> group.ask(query)).answer();
     }
 
     @Override

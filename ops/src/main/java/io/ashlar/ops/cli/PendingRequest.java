@@ -19,13 +19,13 @@ import java.util.function.Supplier;
  * A question to the metadata group, on a thread of its own. If its peers show that no answer can
  * come, whoever asked does not wait for one, and is told why.
  */
-final class Question<A> {
+final class PendingRequest<A> {
 
     /** In which most answers are there. */
-    private static final Duration MOMENT = Duration.ofMillis(200);
+    private static final Duration FAST_ANSWER = Duration.ofMillis(200);
 
     /** Who seems well may answer yet, or may have lost its majority a moment ago. */
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     /** The kernel of a frozen one keeps what arrives. */
     private static final Set<PeerState.Role> LISTENING =
@@ -36,7 +36,7 @@ final class Question<A> {
                     PeerState.Role.SILENT);
 
     /** Who is not there may be starting. */
-    private static final Duration START = Duration.ofSeconds(10);
+    private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
 
     /** They are there, and it does not help. */
     private static final Set<PeerState.Role> STUCK =
@@ -44,7 +44,7 @@ final class Question<A> {
 
     private final CompletableFuture<A> answer;
 
-    private final Surveys surveys;
+    private final PeerProbes surveys;
 
     /** Empty until the answer is slow. */
     private List<PeerState> peers = List.of();
@@ -54,7 +54,7 @@ final class Question<A> {
      *
      * @param surveys consulted if the answer is slow, and again while that explains nothing
      */
-    Question(Surveys surveys, Supplier<A> ask) {
+    PendingRequest(PeerProbes surveys, Supplier<A> ask) {
         this.surveys = surveys;
         answer =
                 CompletableFuture.supplyAsync(
@@ -62,9 +62,9 @@ final class Question<A> {
     }
 
     /** Whether an answer or a failure is there, now or within this time. */
-    boolean over(Duration patience) {
+    boolean awaitDone(Duration timeout) {
         return answer.handle((_, _) -> true)
-                .completeOnTimeout(false, patience.toMillis(), TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -78,13 +78,13 @@ final class Question<A> {
     }
 
     /** The same, but a group that may be starting is given time: scripts start one and go on. */
-    A answerOfStarting() {
-        return answer(START);
+    A answerAllowingStartup() {
+        return answer(STARTUP_GRACE);
     }
 
-    private A answer(Duration start) {
-        long begun = System.nanoTime();
-        if (over(MOMENT)) {
+    private A answer(Duration grace) {
+        long startNanos = System.nanoTime();
+        if (awaitDone(FAST_ANSWER)) {
             return result();
         }
         while (true) {
@@ -93,11 +93,11 @@ final class Question<A> {
             peers = survey.peers();
             Optional<String> obstacle =
                     answer.isDone() ? Optional.empty() : MetadataGroup.obstacle(peers);
-            boolean starting = System.nanoTime() - begun < start.toNanos() && !stuck();
-            if (obstacle.isPresent() && !starting && !over(MOMENT)) { // it may be on its way
+            boolean starting = System.nanoTime() - startNanos < grace.toNanos() && !stuck();
+            if (obstacle.isPresent() && !starting && !awaitDone(FAST_ANSWER)) { // it may be on its way
                 throw new StorageException(ErrorCode.UNAVAILABLE, obstacle.get());
             }
-            if (over(AGAIN)) {
+            if (awaitDone(PROBE_INTERVAL)) {
                 return result();
             }
         }

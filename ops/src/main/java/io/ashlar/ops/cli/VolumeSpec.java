@@ -8,20 +8,20 @@ import io.ashlar.common.config.ByteSize;
  * @param name of the volume
  * @param size if it has to be made
  */
-record WantedVolume(String name, ByteSize size) {
+record VolumeSpec(String name, ByteSize size) {
 
     /**
      * Parses {@code NAME:SIZE}.
      *
      * @throws IllegalArgumentException naming what is wrong
      */
-    static WantedVolume parse(String text) {
+    static VolumeSpec parse(String text) {
         int colon = text.indexOf(':');
         if (colon < 1) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not NAME:SIZE, for example demo:2GiB");
         }
-        return new WantedVolume(
+        return new VolumeSpec(
                 text.substring(0, colon), ByteSize.parse(text.substring(colon + 1)));
     }
 }

@@ -11,7 +11,7 @@ import io.ashlar.metadata.api.Query;
 import org.junit.jupiter.api.Test;
 
 /** Deleting a volume whose last client has just left. */
-class DeletionTest {
+class VolumeDeletionTest {
 
     private static final Answer IN_USE = new Answer.Rejected(ErrorCode.IN_USE, "by server-1");
 
@@ -21,12 +21,12 @@ class DeletionTest {
     /** Its lease ends after so many requests. */
     private static final class Group implements MetadataClient {
         Answer first = IN_USE;
-        int heldFor;
+        int rejections;
         int requests;
 
         @Override
         public Answer submit(Command command) {
-            return requests++ < heldFor ? first : new Answer.Done();
+            return requests++ < rejections ? first : new Answer.Done();
         }
 
         @Override
@@ -39,11 +39,11 @@ class DeletionTest {
     }
 
     private Answer delete() {
-        return new Deletion(group, () -> pauses++).run(new DeleteVolume("v", false));
+        return new VolumeDeletion(group, () -> pauses++).run(new DeleteVolume("v", false));
     }
 
     @Test
-    void waitsForTheLeaseThatNobodyNeedsAnyMore() {
+    void waitsForAnIdleLeaseToEnd() {
         group.heldFor = 12;
         assertEquals(new Answer.Done(), delete());
         assertEquals(12, pauses);
@@ -57,7 +57,7 @@ class DeletionTest {
     }
 
     @Test
-    void doesNotInsistWhereNothingWillChange() {
+    void doesNotRetryOtherErrors() {
         group.first = new Answer.Rejected(ErrorCode.NOT_FOUND, "no volume 'v'");
         group.heldFor = 1;
         assertEquals(group.first, delete());

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
  * The part of a training that starts each daemon by its command line, scrapes it, and ends it. What
  * fails here only makes later starts slower.
  */
-final class Rehearsal {
-    private static final String HERE = "127.0.0.1:";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration LOOK = Duration.ofMillis(50);
+final class AotDaemonTraining {
+    private static final String LOOPBACK = "127.0.0.1:";
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Path directory;
     private final String group;
@@ -32,7 +32,7 @@ final class Rehearsal {
     private final PrintWriter err;
 
     /** The daemons take four ports from {@code firstPort} on. */
-    Rehearsal(Path directory, List<HostPort> group, int firstPort, PrintWriter err) {
+    AotDaemonTraining(Path directory, List<HostPort> group, int firstPort, PrintWriter err) {
         this.err = err;
         this.directory = directory;
         this.group = group.stream().map(HostPort::toString).collect(Collectors.joining(","));
@@ -41,20 +41,20 @@ final class Rehearsal {
 
     /** The server joins the group; the peer is a group of its own. */
     void run() {
-        rehearse(
+        train(
                 "server",
                 "--name=more",
                 "--metadata=" + group,
                 "--peer=" + address(1),
                 "--nbd=" + address(2));
-        rehearse("metadata", "--id=alone", "--peers=alone@" + address(3));
+        train("metadata", "--id=alone", "--peers=alone@" + address(3));
     }
 
     private String address(int number) {
-        return HERE + (firstPort + number);
+        return LOOPBACK + (firstPort + number);
     }
 
-    private void rehearse(String role, String... own) {
+    private void train(String role, String... options) {
         Path ready = directory.resolve(role + ".ready");
         Stream<String> common =
                 Stream.of(
@@ -62,17 +62,17 @@ final class Rehearsal {
                         "--dir=" + directory.resolve(role),
                         "--ready-file=" + ready,
                         "--metrics=" + address(0));
-        String[] arguments = Stream.concat(common, Stream.of(own)).toArray(String[]::new);
+        String[] arguments = Stream.concat(common, Stream.of(options)).toArray(String[]::new);
         Preloading.begin(role);
         Thread daemon = Thread.ofPlatform().daemon().name(role).start(() -> execute(arguments));
         try {
-            if (appears(ready, daemon)) {
+            if (awaitReady(ready, daemon)) {
                 scrape();
             } else {
                 err.println("ashlar: the training goes without a start of '" + role + "'");
             }
             daemon.interrupt();
-            if (!daemon.join(PATIENCE)) {
+            if (!daemon.join(TIMEOUT)) {
                 err.println("ashlar: the training's '" + role + "' does not end");
             }
         } catch (InterruptedException e) {
@@ -87,10 +87,10 @@ final class Rehearsal {
                         arguments);
     }
 
-    private static boolean appears(Path ready, Thread daemon) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+    private static boolean awaitReady(Path ready, Thread daemon) throws InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!Files.exists(ready)) {
-            if (daemon.join(LOOK) || System.nanoTime() - deadline > 0) {
+            if (daemon.join(POLL_INTERVAL) || System.nanoTime() - deadline > 0) {
                 return false;
             }
         }
@@ -101,7 +101,7 @@ final class Rehearsal {
         URI metrics = URI.create("http://" + address(0) + "/metrics");
         try {
             URLConnection connection = metrics.toURL().openConnection(Proxy.NO_PROXY);
-            connection.setReadTimeout(Math.toIntExact(PATIENCE.toMillis()));
+            connection.setReadTimeout(Math.toIntExact(TIMEOUT.toMillis()));
             try (InputStream page = connection.getInputStream()) {
                 byte[] _ = page.readAllBytes();
             }

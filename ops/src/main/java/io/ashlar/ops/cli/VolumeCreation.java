@@ -12,9 +12,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Makes volumes with keys of their own. */
-final class NewKey {
+final class VolumeCreation {
 
-    private NewKey() {}
+    private VolumeCreation() {}
 
     /** One that the first master key of a file wraps; none without a file. */
     static Optional<WrappedKey> from(Optional<Path> masterKeys) {

@@ -27,10 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Questions to a group that cannot answer. */
-class QuestionTest {
+class UnavailableGroupTest {
 
     /** Has no timeout: a command that ends has ended because of the peer survey. */
-    private record Patient() implements MetadataClient {
+    private record HangingClient() implements MetadataClient {
 
         @Override
         public Answer submit(Command command) {
@@ -57,7 +57,7 @@ class QuestionTest {
                 "top --once",
                 "snapshot list"
             })
-    void endWithTheReasonWithoutTheClientsTimeout(String command) throws IOException {
+    void queriesFailWithTheReasonBeforeTheClientTimesOut(String command) throws IOException {
         askFrozen(command);
     }
 
@@ -70,33 +70,33 @@ class QuestionTest {
                 "server drain s",
                 "snapshot create v@s"
             })
-    void ofACommandItIsSaidThatItMayStillHappen(String command) throws IOException {
-        String said = askFrozen(command);
-        assertTrue(said.contains("look before you repeat it"), said);
+    void warnsThatACommandMayStillBeApplied(String command) throws IOException {
+        String output = askFrozen(command);
+        assertTrue(output.contains("look before you repeat it"), output);
     }
 
     @Test
-    void ofACommandThatNobodyHeardItIsSaidThatNothingWasChanged() throws IOException {
-        HostPort nobody;
+    void reportsThatAnUndeliveredCommandChangedNothing() throws IOException {
+        HostPort closedPort;
         try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            nobody = new HostPort("127.0.0.1", closed.getLocalPort());
+            closedPort = new HostPort("127.0.0.1", closed.getLocalPort());
         }
-        String said = ask("volume create v --size 1MiB", nobody);
-        assertTrue(said.strip().endsWith("; nothing was changed"), said);
+        String output = ask("volume create v --size 1MiB", closedPort);
+        assertTrue(output.strip().endsWith("; nothing was changed"), output);
     }
 
     /** A script starts the group's processes, and makes its first volume at once. */
     @Test
     void aCommandWaitsForAGroupThatMayBeStarting() throws Exception {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        HostPort nobody;
+        HostPort closedPort;
         try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            nobody = new HostPort("127.0.0.1", closed.getLocalPort());
+            closedPort = new HostPort("127.0.0.1", closed.getLocalPort());
         }
-        PeerSurvey survey = new MetadataGroup(List.of(nobody), Optional.empty()).survey();
-        Question<Answer> question = new Question<>(new Surveys(survey), answer::join);
+        PeerSurvey survey = new MetadataGroup(List.of(closedPort), Optional.empty()).survey();
+        PendingRequest<Answer> request = new PendingRequest<>(new PeerProbes(survey), answer::join);
         var _ = survey.over().join(); // nobody is there
-        CompletableFuture<Answer> got = CompletableFuture.supplyAsync(question::answerOfStarting);
+        CompletableFuture<Answer> got = CompletableFuture.supplyAsync(request::answerAllowingStartup);
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
                 .execute(() -> answer.complete(new Answer.Done()));
         assertEquals(new Answer.Done(), got.join());
@@ -105,27 +105,27 @@ class QuestionTest {
     private static String askFrozen(String command) throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HostPort peer = new HostPort("127.0.0.1", frozen.getLocalPort());
-            String said = ask(command, peer);
-            assertTrue(said.contains(peer + " (connected, but silent"), said);
-            return said;
+            String output = ask(command, peer);
+            assertTrue(output.contains(peer + " (connected, but silent"), output);
+            return output;
         }
     }
 
     /** The one line that it ends with. */
     private static String ask(String command, HostPort peer) {
-        StringWriter said = new StringWriter();
+        StringWriter output = new StringWriter();
         int code =
                 assertTimeoutPreemptively(
                         Duration.ofMinutes(1), // on a busy machine
                         () ->
                                 Ashlar.commandLine(
-                                                (_, _) -> new Patient(),
+                                                (_, _) -> new HangingClient(),
                                                 Map.of(Ashlar.GROUP_VARIABLE, peer.toString()),
-                                                new PrintWriter(said, true),
-                                                new PrintWriter(said, true))
+                                                new PrintWriter(output, true),
+                                                new PrintWriter(output, true))
                                         .execute(command.split(" ")));
         assertEquals(1, code);
-        assertEquals(1, said.toString().lines().count(), said.toString());
-        return said.toString();
+        assertEquals(1, output.toString().lines().count(), output.toString());
+        return output.toString();
     }
 }

@@ -11,17 +11,17 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /** Has every server close its clients' connections to a volume, and waits until all have. */
-final class Reconnect {
+final class ClientReconnect {
 
     /** Servers hear of it with their next heartbeats. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final MetadataClient metadata;
     private final String volume;
 
-    Reconnect(MetadataClient metadata, String volume) {
+    ClientReconnect(MetadataClient metadata, String volume) {
         this.metadata = metadata;
         this.volume = volume;
     }
@@ -30,16 +30,16 @@ final class Reconnect {
         // The same number each time: a new leader of the group knows nothing of what the last one
         // was asked, and no server heeds it twice.
         Query query = new Query.WantReconnect(volume, new SecureRandom().nextLong());
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         Answer.Reconnect wanted = ask(query);
         while (!wanted.awaited().isEmpty()) {
-            if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "clients of volume '%s' at %s stay connected as they are: no word from there within %d s; an older version does not know of this"
-                                .formatted(volume, wanted.awaited(), PATIENCE.toSeconds()));
+                                .formatted(volume, wanted.awaited(), TIMEOUT.toSeconds()));
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             wanted = ask(query);
         }
         return new DoneReport("reconnected", volume);

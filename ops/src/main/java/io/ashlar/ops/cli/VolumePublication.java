@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Takes a volume back from nodes whose own controller does not do it. */
-final class Unpublication {
+final class VolumePublication {
 
     private final CsiCluster cluster;
     private final String volume;
 
-    Unpublication(MetadataClient metadata, String volume) {
+    VolumePublication(MetadataClient metadata, String volume) {
         this.cluster = new CsiCluster(metadata);
         this.volume = volume;
     }

@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reverts a volume to one of its snapshots, and keeps a snapshot of its old content. */
-final class Reversal {
+final class SnapshotRevert {
     private final Session session;
     private final Consumer<String> warnings;
 
-    Reversal(Session session, Consumer<String> warnings) {
+    SnapshotRevert(Session session, Consumer<String> warnings) {
         this.session = session;
         this.warnings = warnings;
     }

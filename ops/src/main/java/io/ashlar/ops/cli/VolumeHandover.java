@@ -13,35 +13,35 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /** Asks for a planned handover and follows it to its end. */
-final class Handover {
+final class VolumeHandover {
 
     /** The holder hears of it with its next heartbeat, and takes milliseconds then. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** A new leader of the metadata group knows nothing of what the last one was asked. */
-    private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
+    private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final MetadataClient metadata;
     private final String volume;
 
-    Handover(MetadataClient metadata, String volume) {
+    VolumeHandover(MetadataClient metadata, String volume) {
         this.metadata = metadata;
         this.volume = volume;
     }
 
     HandoverReport run(Optional<ServerId> to) {
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         Answer.Handover wanted =
                 Session.accept(
                         metadata.ask(new Query.WantHandover(volume, to)), Answer.Handover.class);
         if (wanted.from().equals(wanted.to())) {
-            return report(wanted, wanted.epoch(), begun);
+            return report(wanted, wanted.epoch(), startNanos);
         }
-        long askedAt = begun;
-        while (System.nanoTime() - begun < PATIENCE.toNanos()) {
-            LockSupport.parkNanos(LOOK.toNanos());
+        long sentAt = startNanos;
+        while (System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             Lease lease = lease(wanted);
             if (lease.epoch() > wanted.epoch() && lease.holder().isPresent()) {
                 ServerId holder = lease.holder().get().server();
@@ -51,28 +51,28 @@ final class Handover {
                             "volume '%s' went to server '%s' instead of '%s'; try again"
                                     .formatted(volume, holder, wanted.to()));
                 }
-                return report(wanted, lease.epoch(), begun);
+                return report(wanted, lease.epoch(), startNanos);
             }
             if (lease.epoch() == wanted.epoch()
                     && lease.holder().isPresent()
-                    && System.nanoTime() - askedAt > ASK_AGAIN.toNanos()) {
-                askedAt = System.nanoTime();
+                    && System.nanoTime() - sentAt > RESEND_INTERVAL.toNanos()) {
+                sentAt = System.nanoTime();
                 metadata.ask(new Query.WantHandover(volume, Optional.of(wanted.to())));
             }
         }
         throw new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "volume '%s' was not handed over within %d s: is server '%s' well?"
-                        .formatted(volume, PATIENCE.toSeconds(), wanted.from()));
+                        .formatted(volume, TIMEOUT.toSeconds(), wanted.from()));
     }
 
-    private HandoverReport report(Answer.Handover done, long epoch, long begun) {
+    private HandoverReport report(Answer.Handover done, long epoch, long startNanos) {
         return new HandoverReport(
                 volume,
                 done.from().name(),
                 done.to().name(),
                 epoch,
-                (System.nanoTime() - begun) / 1e9);
+                (System.nanoTime() - startNanos) / 1e9);
     }
 
     private Lease lease(Answer.Handover wanted) {

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Copies images into and out of volumes: qemu-img reads and writes them, over NBD. */
-final class Transfer {
+final class ImageTransfer {
 
     private static final Tool QEMU_IMG = new Tool("qemu-img", "qemu-utils").endingWithUs();
 
@@ -34,7 +34,7 @@ final class Transfer {
      * @param servers to choose from: the one that serves the volume, else any that is alive
      * @param progress where lines of progress go
      */
-    Transfer(VolumeView view, List<ServerRow> servers, Consumer<String> progress) {
+    ImageTransfer(VolumeView view, List<ServerRow> servers, Consumer<String> progress) {
         this.view = view;
         this.uri = uri(view, servers);
         this.progress = progress;
@@ -52,13 +52,13 @@ final class Transfer {
     /**
      * Writes an image to the volume, from its start; what the volume has beyond it stays.
      *
-     * @param told the image's format; else it is looked for
+     * @param givenFormat the image's format; else it is looked for
      */
-    TransferReport in(
-            Path file, Optional<String> told, OverwriteGuard guard, OverwriteOptions options) {
-        DiskImage image = DiskImage.of(QEMU_IMG, file, told);
-        long room = view.volume().sizeBytes();
-        if (!image.fits(QEMU_IMG, room)) {
+    TransferReport importFrom(
+            Path file, Optional<String> givenFormat, OverwriteGuard guard, OverwriteOptions options) {
+        DiskImage image = DiskImage.of(QEMU_IMG, file, givenFormat);
+        long capacity = view.volume().sizeBytes();
+        if (!image.fits(QEMU_IMG, capacity)) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "%s (%s) holds a disk of %s, volume '%s' has %s: create a larger volume"
@@ -67,38 +67,38 @@ final class Transfer {
                                     image.format(),
                                     new ByteSize(image.bytes()),
                                     view.volume().name(),
-                                    new ByteSize(room)));
+                                    new ByteSize(capacity)));
         }
-        List<String> what = new ArrayList<>(List.of("-n", "-O", "raw"));
-        what.addAll(image.upTo(room));
-        what.add(uri);
-        long bytes = Math.min(image.bytes(), room);
+        List<String> operands = new ArrayList<>(List.of("-n", "-O", "raw"));
+operands.addAll(image.upTo(capacity));
+operands.add(uri);
+        long bytes = Math.min(image.bytes(), capacity);
         Optional<SnapshotName> saved =
                 guard.prepare("import", options, () -> image.check(QEMU_IMG));
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         try {
-            copy(bytes, what);
+            copy(bytes, operands);
         } catch (StorageException e) {
             throw guard.partial(e, "imported", saved);
         }
-        return report("imported", file, image.format(), bytes, begun, saved);
+        return report("imported", file, image.format(), bytes, startNanos, saved);
     }
 
     /** Writes the volume to an image; an earlier one stays until that is whole. */
-    TransferReport out(Path file, String format) {
-        long begun = System.nanoTime();
+    TransferReport exportTo(Path file, String format) {
+        long startNanos = System.nanoTime();
         long bytes = view.volume().sizeBytes();
-        NewImage.write(
+        ImageReplacement.write(
                 DiskImage.located(file),
                 target -> copy(bytes, List.of("-f", "raw", "-O", format, uri, target.toString())));
-        return report("exported", file, format, bytes, begun, Optional.empty());
+        return report("exported", file, format, bytes, startNanos, Optional.empty());
     }
 
-    private void copy(long bytes, List<String> what) {
+    private void copy(long bytes, List<String> operands) {
         List<String> arguments = new ArrayList<>();
         arguments.addAll(List.of("convert", "-p", "-W", "-m", DEPTH));
-        arguments.addAll(what);
-        long begun = System.nanoTime();
+        arguments.addAll(operands);
+        long startNanos = System.nanoTime();
         QEMU_IMG.run(
                 line ->
                         ProgressLine.fraction(line)
@@ -106,7 +106,7 @@ final class Transfer {
                                         ProgressLine.of(
                                                 part,
                                                 bytes,
-                                                Duration.ofNanos(System.nanoTime() - begun)))
+                                                Duration.ofNanos(System.nanoTime() - startNanos)))
                                 .ifPresent(progress),
                 arguments.toArray(String[]::new));
     }
@@ -116,7 +116,7 @@ final class Transfer {
             Path file,
             String format,
             long bytes,
-            long begun,
+            long startNanos,
             Optional<SnapshotName> saved) {
         return new TransferReport(
                 done,
@@ -124,7 +124,7 @@ final class Transfer {
                 file.toString(),
                 format,
                 bytes,
-                (System.nanoTime() - begun) / 1e9,
+                (System.nanoTime() - startNanos) / 1e9,
                 saved.map(SnapshotName::toString));
     }
 }

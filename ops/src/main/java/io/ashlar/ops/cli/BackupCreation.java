@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 
 /** Makes and repairs backups, with the snapshot that they need of the cluster. */
-final class BackupRun {
+final class BackupCreation {
     /** Writes a snapshot to the store. */
-    private interface Saving {
+    private interface SaveOperation {
         Backup save(ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress);
     }
 
@@ -34,7 +34,7 @@ final class BackupRun {
     private final String store;
     private final Consumer<String> warnings;
 
-    BackupRun(Session session, PrintWriter err, String store, Consumer<String> warnings) {
+    BackupCreation(Session session, PrintWriter err, String store, Consumer<String> warnings) {
         this.store = store;
         this.warnings = warnings;
         this.session = session;
@@ -43,11 +43,11 @@ final class BackupRun {
     }
 
     /** Saves {@code VOLUME@NAME}, or a volume as it is now. */
-    Backup create(Backups backups, String what, boolean full) {
-        Saving saving = full ? backups::createFull : backups::create;
-        return SnapshotName.of(what)
-                .map(given -> save(saving, what, given.snapshot()))
-                .orElseGet(() -> saveCurrent(saving, what));
+    Backup create(Backups backups, String target, boolean full) {
+        SaveOperation operation = full ? backups::createFull : backups::create;
+        return SnapshotName.of(target)
+                .map(given -> save(operation, target, given.snapshot()))
+                .orElseGet(() -> saveCurrent(operation, target));
     }
 
     /** Saves a volume as it is now, and repairs its earlier backups from that. */
@@ -55,19 +55,19 @@ final class BackupRun {
         return saveCurrent(backups::repair, volume);
     }
 
-    private Backup saveCurrent(Saving saving, String volume) {
+    private Backup saveCurrent(SaveOperation operation, String volume) {
         String now = Backups.nameAt(Instant.now());
-        SnapshotName own = new SnapshotName(volume, "backup-" + now);
-        session.converse(
-                metadata -> new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(own)));
+        SnapshotName temporary = new SnapshotName(volume, "backup-" + now);
+        session.withClient(
+                metadata -> new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(temporary)));
         Backup backup;
-        try (IfEnded _ = new IfEnded(() -> deleteOrReport(own))) {
-            backup = save(saving, own.toString(), now);
+        try (IfEnded _ = new IfEnded(() -> deleteOrReport(temporary))) {
+            backup = save(operation, temporary.toString(), now);
         } catch (RuntimeException | OutOfMemoryError e) { // the first cause is the one to report
-            deleteOrReport(own);
+            deleteOrReport(temporary);
             throw e;
         }
-        delete(own);
+        delete(temporary);
         return backup;
     }
 
@@ -87,13 +87,13 @@ final class BackupRun {
         }
     }
 
-    private Backup save(Saving saving, String snapshot, String name) {
+    private Backup save(SaveOperation operation, String snapshot, String name) {
         SnapshotSource source = new SnapshotDiff(session).source(snapshot);
         long size = source.snapshot().sizeBytes();
         Backup backup;
         try {
             backup =
-                    saving.save(session.cluster(), source, name, done -> progress.show(done, size));
+                    operation.save(session.cluster(), source, name, done -> progress.show(done, size));
         } finally {
             progress.end();
         }

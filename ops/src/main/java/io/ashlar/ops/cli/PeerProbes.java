@@ -6,11 +6,11 @@ import io.ashlar.metadata.raft.PeerSurvey;
  * The surveys of the metadata peers that the requests of one client share, one in flight at a time.
  * A finished survey is never handed out: a daemon's may be months old. Thread-safe.
  */
-final class Surveys {
+final class PeerProbes {
 
     private PeerSurvey latest;
 
-    Surveys(PeerSurvey first) {
+    PeerProbes(PeerSurvey first) {
         latest = first;
     }
 

@@ -20,12 +20,12 @@ import java.util.Set;
 /**
  * Wraps volumes' keys by the current master key. The keys stay, and so does all that is written.
  */
-final class Rewrapping {
+final class KeyRewrap {
 
     private final MetadataClient metadata;
     private final MasterKeys keys;
 
-    Rewrapping(MetadataClient metadata, MasterKeys keys) {
+    KeyRewrap(MetadataClient metadata, MasterKeys keys) {
         this.metadata = metadata;
         this.keys = keys;
     }
@@ -40,7 +40,7 @@ final class Rewrapping {
     }
 
     private VolumeRow encrypted(String name) {
-        VolumeRow row = Renewal.view(metadata.ask(new Query.ShowVolume(name))).volume();
+        VolumeRow row = CoordinatorRefresh.view(metadata.ask(new Query.ShowVolume(name))).volume();
         if (row.policy().key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID, "volume '%s' is not encrypted".formatted(name));
@@ -54,16 +54,16 @@ final class Rewrapping {
      */
     List<String> all() {
         Set<String> done = new LinkedHashSet<>();
-        List<VolumeRow> left = earlier();
-        while (!left.isEmpty()) {
-            done.addAll(rewrap(left));
-            left = earlier();
+        List<VolumeRow> remaining = withOldMasterKey();
+        while (!remaining.isEmpty()) {
+            done.addAll(rewrap(remaining));
+            remaining = withOldMasterKey();
         }
         return List.copyOf(done);
     }
 
     /** Those whose keys another master key wraps. */
-    private List<VolumeRow> earlier() {
+    private List<VolumeRow> withOldMasterKey() {
         VolumePages pages =
                 new VolumePages(query -> Session.accept(metadata.ask(query), Answer.Volumes.class));
         return pages.all(false).volumes().stream()
@@ -81,11 +81,11 @@ final class Rewrapping {
         for (int i = 0; i < changes.size(); i++) {
             Answer answer = metadata.submit(changes.get(i));
             // One that was changed or deleted meanwhile is looked at again.
-            boolean moved =
+            boolean changed =
                     answer instanceof Answer.Rejected rejected
                             && (rejected.code() == ErrorCode.CONFLICT
                                     || rejected.code() == ErrorCode.NOT_FOUND);
-            if (!moved) {
+            if (!changed) {
                 Session.accept(answer, Answer.Volume.class);
                 done.add(volumes.get(i).name());
             }

@@ -19,13 +19,13 @@ import java.util.function.Consumer;
  * A file that takes the place of an earlier one once it is whole. Until then it lies in a directory
  * beside it, under its own name, which some formats note.
  */
-final class NewImage {
+final class ImageReplacement {
 
-    private final Path place;
+    private final Path destination;
     private final Path directory;
 
-    private NewImage(Path place, Path directory) {
-        this.place = place;
+    private ImageReplacement(Path destination, Path directory) {
+        this.destination = destination;
         this.directory = directory;
     }
 
@@ -34,18 +34,18 @@ final class NewImage {
      *
      * @param target as qemu-img is told it: a file that is there is replaced, or filled as it is if
      *     none like it can be made beside it. All else, such as a block device, is written to
-     * @param writing writes to the path that it is given
+     * @param writer writes to the path that it is given
      */
-    static void write(Path target, Consumer<Path> writing) {
-        Optional<NewImage> beside = Optional.empty();
+    static void write(Path target, Consumer<Path> writer) {
+        Optional<ImageReplacement> staged = Optional.empty();
         try {
             if (target.isAbsolute() && Files.isRegularFile(target)) {
-                beside = beside(target.toRealPath());
+                staged = staged(target.toRealPath());
             }
-            if (beside.isPresent()) {
-                beside.get().write(writing);
+            if (staged.isPresent()) {
+                staged.get().write(writer);
             } else {
-                writing.accept(target);
+                writer.accept(target);
             }
         } catch (IOException e) {
             throw new StorageException(
@@ -54,18 +54,18 @@ final class NewImage {
     }
 
     /** With the same owner and permissions. */
-    private static Optional<NewImage> beside(Path place) throws IOException {
+    private static Optional<ImageReplacement> staged(Path destination) throws IOException {
         Path directory;
         try {
-            directory = Files.createTempDirectory(place.resolveSibling(""), ".ashlar-export-");
+            directory = Files.createTempDirectory(destination.resolveSibling(""), ".ashlar-export-");
         } catch (IOException e) {
             return Optional.empty();
         }
-        NewImage image = new NewImage(place, directory);
+        ImageReplacement image = new ImageReplacement(destination, directory);
         try {
             Files.createFile(image.file());
             for (String attribute : new String[] {"unix:uid", "unix:gid", "unix:mode"}) {
-                Object wanted = Files.getAttribute(place, attribute, LinkOption.NOFOLLOW_LINKS);
+                Object wanted = Files.getAttribute(destination, attribute, LinkOption.NOFOLLOW_LINKS);
                 if (!wanted.equals(Files.getAttribute(image.file(), attribute))) {
                     Files.setAttribute(image.file(), attribute, wanted);
                 }
@@ -78,17 +78,17 @@ final class NewImage {
     }
 
     private Path file() {
-        return directory.resolve(String.valueOf(place.getFileName()));
+        return directory.resolve(String.valueOf(destination.getFileName()));
     }
 
-    private void write(Consumer<Path> writing) throws IOException {
+    private void write(Consumer<Path> writer) throws IOException {
         try (IfEnded _ = new IfEnded(this::discard)) {
-            writing.accept(file());
-            try (FileChannel whole = FileChannel.open(file(), StandardOpenOption.WRITE)) {
-                whole.force(true);
+            writer.accept(file());
+            try (FileChannel channel = FileChannel.open(file(), StandardOpenOption.WRITE)) {
+                channel.force(true);
             }
-            Files.move(file(), place, StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.syncNames(place.resolveSibling(""));
+            Files.move(file(), destination, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.syncNames(destination.resolveSibling(""));
         } finally {
             discard();
         }

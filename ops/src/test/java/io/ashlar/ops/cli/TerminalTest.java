@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ScreenTest {
+class TerminalTest {
 
     @ParameterizedTest
     @CsvSource({
@@ -16,8 +16,8 @@ class ScreenTest {
         "42 (java) S 41 41 40 34816 41 0, false",
         "42 (a) b 42) S 41 41 40 34816 41 0, false",
     })
-    void onlyACommandOfItsOwnGroupWasTyped(String stat, boolean typed, @TempDir Path proc)
+    void onlyAProcessGroupLeaderIsInteractive(String stat, boolean typed, @TempDir Path proc)
             throws Exception {
-        assertEquals(typed, Screen.leadsItsGroup(Files.writeString(proc.resolve("stat"), stat)));
+        assertEquals(typed, Terminal.leadsProcessGroup(Files.writeString(proc.resolve("stat"), stat)));
     }
 }

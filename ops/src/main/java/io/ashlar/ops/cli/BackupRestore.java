@@ -25,17 +25,17 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /** Writes a backup to a new volume, over an existing one, or to an image file. */
-final class RestoreRun {
+final class BackupRestore {
     private final Session session;
     private final Backups backups;
     private final Backup backup;
     private final boolean skipUnreadable;
     private final Consumer<String> warnings;
     private final PrintWriter err;
-    private final long begun = System.nanoTime();
+    private final long startNanos = System.nanoTime();
     private List<Backups.Skipped> skipped = List.of();
 
-    RestoreRun(
+    BackupRestore(
             Session session,
             Backups backups,
             Backup backup,
@@ -63,8 +63,8 @@ final class RestoreRun {
     RestoreReport toVolume(String name, Optional<OverwriteOptions> overwrite, VolumePolicy policy) {
         Optional<VolumeView> existing = find(name);
         if (existing.isEmpty()) {
-            make(name, policy);
-            new NewVolume(name, () -> delete(name), err::println).fill(() -> write(name, false));
+            create(name, policy);
+            new NewVolumeGuard(name, () -> delete(name), err::println).fill(() -> write(name, false));
             return report(name, Optional.empty());
         }
         OverwriteOptions options =
@@ -121,14 +121,14 @@ final class RestoreRun {
         }
     }
 
-    private void make(String name, VolumePolicy policy) {
+    private void create(String name, VolumePolicy policy) {
         if (backup.encrypted() && policy.key().isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
                             .formatted(backup.volume()));
         }
-        NewKey.make(
+        VolumeCreation.make(
                 session,
                 new Command.CreateVolume(UUID.randomUUID(), name, backup.size(), 0, policy));
     }
@@ -169,7 +169,7 @@ final class RestoreRun {
                         backup.volume() + "@" + backup.name(),
                         "backup",
                         backup.data(),
-                        (System.nanoTime() - begun) / 1e9,
+                        (System.nanoTime() - startNanos) / 1e9,
                         saved.map(SnapshotName::toString)),
                 skipped.stream()
                         .map(range -> new RestoreReport.Range(range.offset(), range.length()))

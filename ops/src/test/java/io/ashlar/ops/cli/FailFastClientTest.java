@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class AttentiveClientTest {
+class FailFastClientTest {
 
     /** Answers when it is closed. */
     private record SlowGroup(CompletableFuture<Answer> answer) implements MetadataClient {
@@ -42,7 +42,7 @@ class AttentiveClientTest {
     }
 
     @Test
-    void aSlowRequestIsJudgedByThePeersAsTheyAreNowNotAsTheyWereAtTheStart() throws IOException {
+    void aSlowRequestProbesThePeersAgain() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         int port;
         try (ServerSocket free = new ServerSocket(0, 50, loopback)) {
@@ -53,7 +53,7 @@ class AttentiveClientTest {
         assertTrue(atStart.over().join());
         try (ServerSocket _ = new ServerSocket(port, 50, loopback);
                 MetadataClient client =
-                        new AttentiveClient(new SlowGroup(new CompletableFuture<>()), atStart)) {
+                        new FailFastClient(new SlowGroup(new CompletableFuture<>()), atStart)) {
             String said =
                     String.valueOf(
                             assertThrows(

@@ -5,22 +5,22 @@ import io.ashlar.ops.tool.IfEnded;
 import java.util.function.Consumer;
 
 /** A volume that a command has made and fills: unless it is filled to the end, it is deleted. */
-final class NewVolume {
+final class NewVolumeGuard {
 
     private final String name;
     private final Runnable deletion;
-    private final Consumer<String> people;
+    private final Consumer<String> errors;
 
     /**
      * Of one volume.
      *
      * @param deletion fails if the volume stays
-     * @param people are told what they have to do if the process is ended and the volume stays
+     * @param errors are told what they have to do if the process is ended and the volume stays
      */
-    NewVolume(String name, Runnable deletion, Consumer<String> people) {
+    NewVolumeGuard(String name, Runnable deletion, Consumer<String> errors) {
         this.name = name;
         this.deletion = deletion;
-        this.people = people;
+        this.errors = errors;
     }
 
     /**
@@ -28,30 +28,30 @@ final class NewVolume {
      *
      * @throws StorageException with the first cause, also if the volume cannot be deleted either
      */
-    void fill(Runnable writing) {
-        try (IfEnded _ = new IfEnded(this::ended)) {
-            writing.run();
+    void fill(Runnable writer) {
+        try (IfEnded _ = new IfEnded(this::onShutdown)) {
+            writer.run();
         } catch (RuntimeException | OutOfMemoryError e) { // whatever it is, nothing half-made stays
             try {
                 deletion.run();
-            } catch (StorageException stays) {
-                StorageException told = InPart.failure(e, left());
-                told.addSuppressed(stays);
-                throw told;
+            } catch (StorageException notDeleted) {
+                StorageException failure = PartialFailure.failure(e, leftover());
+                failure.addSuppressed(notDeleted);
+                throw failure;
             }
             throw e;
         }
     }
 
-    private void ended() {
+    private void onShutdown() {
         try {
             deletion.run();
         } catch (StorageException e) {
-            people.accept(e.getMessage() + "; " + left());
+            errors.accept(e.getMessage() + "; " + leftover());
         }
     }
 
-    private String left() {
+    private String leftover() {
         return "volume '%s' is restored in part: delete it".formatted(name);
     }
 }

@@ -10,7 +10,7 @@ import io.ashlar.common.error.StorageException;
 import org.junit.jupiter.api.Test;
 
 /** Restoring to a new volume that ends in the middle. */
-class NewVolumeTest {
+class NewVolumeGuardTest {
 
     private final StorageException cause =
             new StorageException(ErrorCode.CORRUPT, "the pack is damaged");
@@ -23,7 +23,7 @@ class NewVolumeTest {
 
     @Test
     void isDeletedIfItIsNotFilled() {
-        NewVolume volume = new NewVolume("copy", () -> deleted++, _ -> {});
+        NewVolumeGuard volume = new NewVolumeGuard("copy", () -> deleted++, _ -> {});
         assertSame(cause, assertThrows(StorageException.class, () -> volume.fill(this::fail)));
         assertThrows(
                 OutOfMemoryError.class,
@@ -37,26 +37,26 @@ class NewVolumeTest {
     }
 
     @Test
-    void isNamedWithTheFirstCauseIfItStays() {
-        NewVolume volume =
-                new NewVolume(
+    void reportsTheFirstCauseIfTheDeletionFailsToo() {
+        NewVolumeGuard volume =
+                new NewVolumeGuard(
                         "copy",
                         () -> {
                             throw new StorageException(
                                     ErrorCode.UNAVAILABLE, "no peer answers; nothing was changed");
                         },
                         _ -> {});
-        StorageException told = assertThrows(StorageException.class, () -> volume.fill(this::fail));
-        assertEquals(ErrorCode.CORRUPT, told.code());
+        StorageException failure = assertThrows(StorageException.class, () -> volume.fill(this::fail));
+        assertEquals(ErrorCode.CORRUPT, failure.code());
         assertEquals(
                 "the pack is damaged; volume 'copy' is restored in part: delete it",
-                told.getMessage());
+                failure.getMessage());
     }
 
     @Test
     void aFullHeapIsNamedToo() {
         Throwable inAnotherThread = new IllegalStateException(new OutOfMemoryError("made by hand"));
-        String told = String.valueOf(InPart.failure(inAnotherThread, "half").getMessage());
-        assertTrue(told.contains("-Xmx2g") && told.endsWith("; half"), told);
+        String failure = String.valueOf(PartialFailure.failure(inAnotherThread, "half").getMessage());
+        assertTrue(failure.contains("-Xmx2g") && failure.endsWith("; half"), failure);
     }
 }

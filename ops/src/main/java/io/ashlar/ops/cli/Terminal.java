@@ -16,14 +16,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Shows something on a terminal, always as it is now. */
-final class Screen {
+final class Terminal {
 
-    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** From the upper left, and without what was below. */
-    private static final String ANEW = "\u001b[H\u001b[2J";
+    private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
-    private Screen() {}
+    private Terminal() {}
 
     /** Whether people look at the output. */
     static boolean isTerminal() {
@@ -35,17 +35,17 @@ final class Screen {
      * command a process group of its own; one that runs a script does not, at a terminal either. A
      * command with a session of its own was started by a program, as by {@code ssh -t} or expect.
      */
-    static boolean isTyped() {
-        return isTerminal() && leadsItsGroup(Path.of("/proc/self/stat"));
+    static boolean isInteractive() {
+        return isTerminal() && leadsProcessGroup(Path.of("/proc/self/stat"));
     }
 
-    static boolean leadsItsGroup(Path stat) {
+    static boolean leadsProcessGroup(Path stat) {
         try {
             String text = Files.readString(stat);
             // "pid (name) state parent group session ...", and the name may hold anything.
             String pid = text.substring(0, text.indexOf(' '));
-            String[] rest = text.substring(text.lastIndexOf(')') + 2).split(" ", 5);
-            return rest[2].equals(pid) && !rest[3].equals(pid);
+            String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ", 5);
+            return fields[2].equals(pid) && !fields[3].equals(pid);
         } catch (IOException e) {
             return false;
         }
@@ -57,8 +57,8 @@ final class Screen {
      * @throws StorageException {@code INVALID} unless they say yes
      */
     static void confirm(String question) {
-        String said = Optional.ofNullable(System.console()).map(c -> read(c, question)).orElse("");
-        if (!List.of("y", "yes").contains(said.strip().toLowerCase(Locale.ROOT))) {
+        String answer = Optional.ofNullable(System.console()).map(c -> read(c, question)).orElse("");
+        if (!List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
             throw new StorageException(ErrorCode.INVALID, "nothing was done");
         }
     }
@@ -72,22 +72,22 @@ final class Screen {
      *
      * @param show prints a text; false if nobody can read it
      */
-    static void repeat(Predicate<String> show, Supplier<? extends Report> look) {
+    static void repeat(Predicate<String> show, Supplier<? extends Report> report) {
         String text;
         do {
-            text = text(look);
-        } while (show.test(ANEW + text) && waited());
+            text = text(report);
+        } while (show.test(CLEAR_SCREEN + text) && waited());
     }
 
     private static boolean waited() {
-        LockSupport.parkNanos(PAUSE_NANOS);
+        LockSupport.parkNanos(REFRESH_NANOS);
         return !Thread.currentThread().isInterrupted();
     }
 
     /** A group that has no leader for a moment does not end it. */
-    private static String text(Supplier<? extends Report> look) {
+    private static String text(Supplier<? extends Report> report) {
         try {
-            return look.get().text();
+            return report.get().text();
         } catch (StorageException e) {
             if (e.code() != ErrorCode.UNAVAILABLE) {
                 throw e;

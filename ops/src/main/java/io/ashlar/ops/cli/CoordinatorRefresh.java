@@ -10,14 +10,14 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits until a volume's coordinator serves it as the tables have it since a change. */
-final class Renewal {
+final class CoordinatorRefresh {
 
     /** A coordinator reads its volumes' rows every second or so, and takes milliseconds then. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private Renewal() {}
+    private CoordinatorRefresh() {}
 
     /**
      * Waits.
@@ -26,18 +26,18 @@ final class Renewal {
      */
     static VolumeView await(MetadataClient metadata, VolumeView changed) {
         VolumeView now = changed;
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         while (now.volume().outgrown()) {
-            if (System.nanoTime() - begun > PATIENCE.toNanos()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         "volume '%s' is changed, but its coordinator on server '%s' has not followed after %d s: is it well?"
                                 .formatted(
                                         now.volume().name(),
                                         now.volume().lease().holder().orElseThrow().server(),
-                                        PATIENCE.toSeconds()));
+                                        TIMEOUT.toSeconds()));
             }
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             now = view(metadata.ask(new Query.ReadVolume(changed.volume().id())));
         }
         return now;

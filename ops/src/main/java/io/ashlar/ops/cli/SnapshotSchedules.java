@@ -20,11 +20,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Makes, shows and ends schedules of snapshots. */
-final class Scheduling {
+final class SnapshotSchedules {
 
     private final Session session;
 
-    Scheduling(Session session) {
+    SnapshotSchedules(Session session) {
         this.session = session;
     }
 
@@ -64,7 +64,7 @@ final class Scheduling {
     }
 
     /** Ends those of exactly these volumes, all or the one with a period. */
-    void end(List<String> volumes, Optional<Period> every, boolean snapshots) {
+    void remove(List<String> volumes, Optional<Period> every, boolean snapshots) {
         Map<VolumeId, String> names = names();
         Set<String> wanted = new TreeSet<>(volumes);
         List<ScheduleRow> found =

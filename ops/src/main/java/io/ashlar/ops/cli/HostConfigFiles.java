@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * @param devices directories for blocks; none for one beside the server's own files
  * @param tls the directory of the certificates
  */
-record MachineFiles(
+record HostConfigFiles(
         String address,
         List<String> peers,
         Optional<String> name,
@@ -40,11 +40,11 @@ record MachineFiles(
     /** Writes those that this machine needs; none that exists is changed. */
     List<Path> write(Path directory) {
         Map<Path, List<String>> files = new LinkedHashMap<>();
-        int place = peers.indexOf(address) + 1;
-        if (place > 0) {
-            files.put(directory.resolve("metadata.conf"), metadata(place));
+        int peerNumber = peers.indexOf(address) + 1;
+        if (peerNumber > 0) {
+            files.put(directory.resolve("metadata.conf"), metadata(peerNumber));
         }
-        files.put(directory.resolve("server.conf"), server(place));
+        files.put(directory.resolve("server.conf"), server(peerNumber));
         files.put(directory.resolve("ashlar.conf"), common());
         for (Path file : files.keySet()) {
             if (Files.exists(file)) {
@@ -53,7 +53,7 @@ record MachineFiles(
                         file + " exists: change it with an editor, or remove it first");
             }
         }
-        files.forEach(MachineFiles::write);
+        files.forEach(HostConfigFiles::write);
         return List.copyOf(files.keySet());
     }
 
@@ -66,7 +66,7 @@ record MachineFiles(
         }
     }
 
-    private List<String> metadata(int place) {
+    private List<String> metadata(int peerNumber) {
         String group =
                 IntStream.rangeClosed(1, peers.size())
                         .mapToObj(
@@ -75,16 +75,16 @@ record MachineFiles(
         List<String> lines = new ArrayList<>();
         lines.add(
                 "# The metadata peer of this machine. All options: ashlar config example metadata");
-        lines.add("id = m" + place);
+        lines.add("id = m" + peerNumber);
         lines.add("peers = " + group);
         lines.add("dir = " + DATA.resolve("metadata"));
         tls.ifPresent(files -> lines.add("tls = " + files));
         return lines;
     }
 
-    private List<String> server(int place) {
-        String own =
-                name.or(() -> place > 0 ? Optional.of("s" + place) : Optional.empty())
+    private List<String> server(int peerNumber) {
+        String serverName =
+                name.or(() -> peerNumber > 0 ? Optional.of("s" + peerNumber) : Optional.empty())
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.INVALID,
@@ -94,7 +94,7 @@ record MachineFiles(
         List<String> lines = new ArrayList<>();
         lines.add(
                 "# The storage server of this machine. All options: ashlar config example server");
-        lines.add("name = " + own);
+        lines.add("name = " + serverName);
         lines.add("dir = " + DATA.resolve("server"));
         devices.forEach(device -> lines.add("device = " + device));
         lines.add("peer = " + new HostPort(address, PEER_PORT));
