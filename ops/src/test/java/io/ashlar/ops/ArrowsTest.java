@@ -30,7 +30,7 @@ class ArrowsTest {
                     .resideInAPackage("io.ashlar.dataplane..");
 
     @ArchTest
-    static final ArchRule commonKnowsNobody =
+    static final ArchRule commonKnowsNoMetadata =
             noClasses()
                     .that()
                     .resideInAPackage("io.ashlar.common..")
@@ -65,4 +65,63 @@ class ArrowsTest {
                             "io.ashlar.metadata.catalog..",
                             "io.ashlar.metadata.table..",
                             "io.ashlar.dataplane..");
+
+    @ArchTest
+    static final ArchRule actionsKnowNoneOfTheirCallers =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops.action..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(
+                            "picocli..",
+                            "io.ashlar.ops.cli..",
+                            "io.ashlar.ops.csi..",
+                            "io.ashlar.ops.console..");
+
+    @ArchTest
+    static final ArchRule actionsNeitherPrintNorFormat =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops.action..")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            "java\\.io\\.(Console|PrintWriter|PrintStream)|.*\\.(Json|JsonPages|TextTable)");
+
+    @ArchTest
+    static final ArchRule nothingDependsOnTheCommandLine =
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackage("io.ashlar.ops.cli..")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ashlar.ops.cli..");
+
+    @ArchTest
+    static final ArchRule commandLineSubpackagesKnowNoCommands =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops.cli.*")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ashlar.ops.cli");
+
+    @ArchTest
+    static final ArchRule sessionAndConfigKnowNoImages =
+            noClasses()
+                    .that()
+                    .resideInAnyPackage("io.ashlar.ops.cli.session", "io.ashlar.ops.cli.config")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ashlar.ops.cli.image");
+
+    @ArchTest
+    static final ArchRule sessionKnowsNoConfigFiles =
+            noClasses()
+                    .that()
+                    .resideInAPackage("io.ashlar.ops.cli.session")
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage("io.ashlar.ops.cli.config");
 }

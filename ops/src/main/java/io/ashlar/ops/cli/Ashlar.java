@@ -12,7 +12,17 @@ import io.ashlar.dataplane.server.ServerConfig.OneDevice;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.raft.PeerAddress;
 import io.ashlar.metadata.raft.RaftMetadataClient;
+import io.ashlar.ops.action.SnapshotSchedules;
+import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.cli.config.ConfigOption;
+import io.ashlar.ops.cli.config.OptionsFile;
+import io.ashlar.ops.cli.config.PeerList;
+import io.ashlar.ops.cli.session.DevClusters;
+import io.ashlar.ops.cli.session.ErrorHandler;
+import io.ashlar.ops.cli.session.OutputFormat;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.StandardOutput;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.Preloading;
 import java.io.PrintWriter;
@@ -44,9 +54,6 @@ import picocli.CommandLine.TypeConversionException;
         sortOptions = false)
 public final class Ashlar {
 
-    /** Names the metadata group where {@code --metadata} does not. */
-    static final String GROUP_VARIABLE = "ASHLAR_METADATA";
-
     /** Names the directory of the TLS files where {@code --tls} does not. */
     static final String TLS_VARIABLE = "ASHLAR_TLS";
 
@@ -77,7 +84,8 @@ public final class Ashlar {
                             args);
             int code = execute(ashlar, args);
             ashlar.getOut().flush();
-            output.writeError().ifPresent(why -> err.println("ashlar: cannot print the result: " + why));
+            output.writeError()
+                    .ifPresent(why -> err.println("ashlar: cannot print the result: " + why));
             System.exit(output.writeError().isPresent() ? Math.max(code, ExitCode.SOFTWARE) : code);
         } catch (StorageException e) {
             err.println("ashlar: " + e.getMessage());
@@ -106,7 +114,8 @@ public final class Ashlar {
         Path file = Path.of(all.getOrDefault(CONFIG_VARIABLE, "/etc/ashlar/ashlar.conf"));
         if (Files.isReadable(file)) {
             OptionsFile options = OptionsFile.read(file);
-            options.value("metadata").ifPresent(group -> all.putIfAbsent(GROUP_VARIABLE, group));
+            options.value("metadata")
+                    .ifPresent(group -> all.putIfAbsent(Session.GROUP_VARIABLE, group));
             options.value("tls").ifPresent(tls -> all.putIfAbsent(TLS_VARIABLE, tls));
         }
         return all;
@@ -151,7 +160,7 @@ public final class Ashlar {
             PrintWriter err,
             String... arguments) {
         Session session = new Session(connector, out);
-        session.group(environment.getOrDefault(GROUP_VARIABLE, ""));
+        session.group(environment.getOrDefault(Session.GROUP_VARIABLE, ""));
         DevClusters devClusters = new DevClusters(environment);
         session.fallback(devClusters::find);
         Optional.ofNullable(environment.get(TLS_VARIABLE)).map(Path::of).ifPresent(session::tls);
@@ -169,7 +178,7 @@ public final class Ashlar {
                 .registerConverter(LocalTime.class, strictly(SnapshotSchedules::time))
                 .registerConverter(PeerAddress.class, strictly(PeerAddress::parse))
                 .registerConverter(PeerList.class, strictly(PeerList::parse))
-                .registerConverter(SnapshotName.class, strictly(SnapshotCommands::parse))
+                .registerConverter(SnapshotName.class, strictly(VolumeExports::parseSnapshotName))
                 .registerConverter(VolumeSpec.class, strictly(VolumeSpec::parse))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler(failures)
@@ -199,7 +208,7 @@ public final class Ashlar {
             scope = ScopeType.INHERIT,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "The metadata group; else from " + GROUP_VARIABLE + ".")
+            description = "The metadata group; else from " + Session.GROUP_VARIABLE + ".")
     void metadata(List<HostPort> peers) {
         session.group(peers);
     }

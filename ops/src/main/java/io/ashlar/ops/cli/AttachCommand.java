@@ -8,6 +8,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.ServiceManager;
 import io.ashlar.ops.report.AttachReport;
 import io.ashlar.ops.report.DoneReport;

@@ -7,9 +7,18 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.file.DurableFile;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.action.BackupChecks;
+import io.ashlar.ops.action.BackupCreation;
+import io.ashlar.ops.action.BackupRestore;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.Backups;
 import io.ashlar.ops.backup.Retention;
+import io.ashlar.ops.cli.session.Confirmation;
+import io.ashlar.ops.cli.session.CopyProgress;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.BackupCheckReport;
 import io.ashlar.ops.report.BackupPruneReport;
 import io.ashlar.ops.report.BackupTablesReport;
@@ -82,11 +91,16 @@ final class BackupCommands {
                 store,
                 backups ->
                         new BackupsReport(
-                                List.of(row(backupRun(store).create(backups, target, full)))));
+                                List.of(row(creation(store).create(backups, target, full)))));
     }
 
-    private BackupCreation backupRun(StoreOptions store) {
-        return new BackupCreation(session, err, store.location(), warnings);
+    private Progress progress() {
+        return CopyProgress.of(session, err);
+    }
+
+    private BackupCreation creation(StoreOptions store) {
+        return new BackupCreation(
+                session, store.location(), this::progress, warnings, err::println);
     }
 
     @Command(name = "list", description = "Lists the backups of a volume, or all.")
@@ -172,7 +186,8 @@ final class BackupCommands {
         if (toFile.isPresent() && (to.isPresent() || masterKey.isPresent())) {
             throw usage("restore", "--to-file cannot be combined with --to or --master-key");
         }
-        VolumePolicy policy = PolicyOptions.mirrors(mirrors).withKey(VolumeCreation.from(masterKey));
+        VolumePolicy policy =
+                PolicyOptions.mirrors(mirrors).withKey(VolumeCreation.newKey(masterKey));
         Optional<SnapshotName> name = SnapshotName.of(target);
         run(
                 store,
@@ -182,12 +197,19 @@ final class BackupCommands {
                                     name.map(SnapshotName::volume).orElse(target),
                                     name.map(SnapshotName::snapshot));
                     BackupRestore restore =
-                            new BackupRestore(session, backups, backup, skipUnreadable, warnings, err);
+                            new BackupRestore(
+                                    session,
+                                    backups,
+                                    backup,
+                                    skipUnreadable,
+                                    this::progress,
+                                    warnings,
+                                    err::println);
                     return toFile.isPresent()
                             ? restore.toFile(toFile.get(), overwrite)
                             : restore.toVolume(
                                     to.orElse(backup.volume()),
-                                    Optional.of(guards).filter(_ -> overwrite),
+                                    Optional.of(guards.policy()).filter(_ -> overwrite),
                                     policy);
                 },
                 report ->
@@ -240,7 +262,7 @@ final class BackupCommands {
                 store,
                 backups ->
                         new BackupChecks(backups)
-                                .repair(volume, () -> backupRun(store).repair(backups, volume)),
+                                .repair(volume, () -> creation(store).repair(backups, volume)),
                 report ->
                         Optional.of(report.damaged().size())
                                 .filter(damaged -> damaged > 0)
@@ -294,7 +316,7 @@ final class BackupCommands {
     private Optional<String> reachableCluster() {
         try {
             session.namedGroup();
-            return Optional.of(session.cluster().toString());
+            return Optional.of(session.clusterId().toString());
         } catch (StorageException e) {
             return Optional.empty();
         }

@@ -5,6 +5,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.cli.image.ImageTransfer;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.BenchReport;
 import io.ashlar.ops.tool.Tool;
 import java.io.PrintWriter;

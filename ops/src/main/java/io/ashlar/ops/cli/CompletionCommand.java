@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.LinesReport;
 import java.util.List;
 import picocli.AutoComplete;

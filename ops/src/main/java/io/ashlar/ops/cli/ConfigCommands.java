@@ -3,6 +3,10 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.cli.config.ConfigOption;
+import io.ashlar.ops.cli.config.HostConfigFiles;
+import io.ashlar.ops.cli.config.OptionsFile;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.ConfigReport;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.LinesReport;
@@ -94,7 +98,8 @@ final class ConfigCommands {
                             + " can read and delete everything: add --tls DIR, or"
                             + " --trusted-network if nobody else does");
         }
-        HostConfigFiles files = new HostConfigFiles(address, peers, name, devices.orElse(List.of()), tls);
+        HostConfigFiles files =
+                new HostConfigFiles(address, peers, name, devices.orElse(List.of()), tls);
         files.write(directory).forEach(file -> session.print(new DoneReport("wrote", file + "")));
     }
 
@@ -141,7 +146,10 @@ final class ConfigCommands {
             description = "Prints a file with all options of server, metadata, runner or attach.")
     void example(@Parameters(paramLabel = "COMMAND") String command) {
         List<String> lines = new ArrayList<>();
-        lines.add("# Options of 'ashlar " + requireConfigurable(command) + "', read by '--config FILE'.");
+        lines.add(
+                "# Options of 'ashlar "
+                        + requireConfigurable(command)
+                        + "', read by '--config FILE'.");
         lines.add("# A line is NAME = VALUE; what follows a # is a comment.");
         for (OptionSpec option : inOrder(options(command))) {
             if (OptionsFile.allowedInFile(option)) {

@@ -4,6 +4,7 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.raft.MetadataGroup;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.console.ClusterWatch;
 import io.ashlar.ops.console.Console;
 import io.ashlar.ops.daemon.Daemon;

@@ -2,6 +2,7 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.ops.attach.Attachment;
 import io.ashlar.ops.attach.NbdDevice;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.DoneReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

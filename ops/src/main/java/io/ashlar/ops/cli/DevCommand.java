@@ -9,6 +9,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.CreateVolume;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cli.session.DevClusters;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.Daemon;
 import io.ashlar.ops.daemon.EmbeddedCluster;
 import io.ashlar.ops.runner.Runner;
@@ -127,13 +130,13 @@ final class DevCommand implements Runnable {
                 CreateVolume create =
                         new CreateVolume(
                                 UUID.randomUUID(), wanted.name(), wanted.size().bytes(), 0, POLICY);
-                Session.patiently(() -> session.submit(create, Answer.Volume.class));
+                Answers.retryWhileUnavailable(() -> session.submit(create, Answer.Volume.class));
             }
         }
     }
 
     private List<VolumeRow> volumes() {
-        return Session.patiently(() -> session.volumes(false)).volumes();
+        return Answers.retryWhileUnavailable(() -> session.volumes(false)).volumes();
     }
 
     private void welcome(EmbeddedCluster cluster, long nanos) {

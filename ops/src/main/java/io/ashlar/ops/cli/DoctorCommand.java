@@ -7,6 +7,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.doctor.CertificateCheck;
 import io.ashlar.ops.doctor.ClusterCheck;
 import io.ashlar.ops.doctor.MachineCheck;
@@ -56,7 +58,7 @@ final class DoctorCommand implements Callable<Integer> {
                     session.withClient(
                             survey,
                             metadata ->
-                                    Session.accept(
+                                    Answers.expect(
                                             metadata.ask(new ListServers(true)),
                                             Answer.Servers.class));
             checked.add("servers' disks, ports and versions");

@@ -6,6 +6,9 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cli.session.OutputFormat;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.EventsReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +89,7 @@ final class EventsCommand implements Runnable {
         long next = from;
         while (true) {
             Answer.News page =
-                    Session.accept(metadata.ask(new Query.ReadNews(next, PAGE)), Answer.News.class);
+                    Answers.expect(metadata.ask(new Query.ReadNews(next, PAGE)), Answer.News.class);
             page.rows().stream().filter(this::isWanted).forEach(rows::add);
             if (page.rows().size() < PAGE) {
                 return page.next();

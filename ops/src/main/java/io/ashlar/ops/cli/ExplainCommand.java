@@ -11,6 +11,8 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.explain.ClusterTables;
 import io.ashlar.ops.explain.GroupDiagnosis;
 import io.ashlar.ops.explain.Overview;
@@ -66,7 +68,10 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private static List<PeerState> peers(PeerSurvey survey) {
-        var _ = survey.over().completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        var _ =
+                survey.over()
+                        .completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
         return survey.peers();
     }
 
@@ -84,7 +89,8 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     /** A volume before a server before a device: the first that is called so. */
-    private static ExplainReport explainSubject(MetadataClient metadata, ClusterTables cluster, String name) {
+    private static ExplainReport explainSubject(
+            MetadataClient metadata, ClusterTables cluster, String name) {
         if (metadata.ask(new Query.ShowVolume(name)) instanceof Answer.Volume(VolumeView view)) {
             return new ExplainReport(List.of(VolumeDiagnosis.of(view, cluster)), 0);
         }
@@ -117,7 +123,7 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private static List<VolumeRow> rows(MetadataClient metadata) {
-        return Session.pages(metadata).all(false).volumes();
+        return Answers.volumePages(metadata).all(false).volumes();
     }
 
     /** A volume that was deleted meanwhile is left out. */
@@ -133,6 +139,6 @@ final class ExplainCommand implements Callable<Integer> {
 
     private static <A extends Answer> A ask(
             MetadataClient metadata, Query query, Class<A> expected) {
-        return Session.accept(metadata.ask(query), expected);
+        return Answers.expect(metadata.ask(query), expected);
     }
 }

@@ -1,5 +1,6 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.action.OverwritePolicy;
 import picocli.CommandLine.Option;
 
 /** The options that turn off the guards of a command that overwrites a volume. */
@@ -16,11 +17,7 @@ final class OverwriteOptions {
                     "Keeps no snapshot of the volume's old content, for example because the cluster has no free space for it.")
     private boolean noSnapshot;
 
-    boolean force() {
-        return force;
-    }
-
-    boolean keepsSnapshot() {
-        return !noSnapshot;
+    OverwritePolicy policy() {
+        return new OverwritePolicy(force, !noSnapshot);
     }
 }

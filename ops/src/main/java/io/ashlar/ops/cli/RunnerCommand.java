@@ -5,6 +5,7 @@ import io.ashlar.common.config.TlsFiles;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.Scraped;
 import io.ashlar.ops.runner.Runner;

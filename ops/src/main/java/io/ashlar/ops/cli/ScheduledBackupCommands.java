@@ -3,10 +3,14 @@ package io.ashlar.ops.cli;
 import io.ashlar.common.config.Period;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.ops.action.ScheduledBackups;
+import io.ashlar.ops.action.StoreLocation;
+import io.ashlar.ops.cli.session.Session;
 import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,6 +28,10 @@ final class ScheduledBackupCommands {
                 .addSubcommand(new Schedules(session))
                 .addSubcommand(new Unschedule(session))
                 .addSubcommand(new RunNow(session));
+    }
+
+    private static <R> R use(Session session, Function<ScheduledBackups, R> work) {
+        return session.withClient(metadata -> work.apply(new ScheduledBackups(metadata)));
     }
 
     @Command(
@@ -79,7 +87,7 @@ final class ScheduledBackupCommands {
                             StoreLocation.of(store.location()),
                             store.key().map(StoreLocation::absolute).orElse(""),
                             keep);
-            session.print(ScheduledBackups.use(session, all -> all.set(volumes, recurrence, task)));
+            session.print(use(session, all -> all.set(volumes, recurrence, task)));
         }
     }
 
@@ -95,7 +103,7 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(ScheduledBackups.use(session, ScheduledBackups::list));
+            session.print(use(session, ScheduledBackups::list));
         }
     }
 
@@ -129,9 +137,7 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(
-                    ScheduledBackups.use(
-                            session, all -> all.remove(which.volumes, which.location())));
+            session.print(use(session, all -> all.remove(which.volumes, which.location())));
         }
     }
 
@@ -152,9 +158,7 @@ final class ScheduledBackupCommands {
 
         @Override
         public void run() {
-            session.print(
-                    ScheduledBackups.use(
-                            session, all -> all.run(which.volumes, which.location(), !noWait)));
+            session.print(use(session, all -> all.run(which.volumes, which.location(), !noWait)));
         }
     }
 }

@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Command.DrainServer;
 import io.ashlar.metadata.api.Command.RemoveServer;
 import io.ashlar.metadata.api.Query.ListServers;
 import io.ashlar.metadata.model.Problem;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.DeviceOption;
 import io.ashlar.ops.daemon.HangupSignal;
 import io.ashlar.ops.daemon.Preloading;

@@ -7,6 +7,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command.Configure;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.model.ClusterSettings;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.StatusReport;
 import java.time.Duration;

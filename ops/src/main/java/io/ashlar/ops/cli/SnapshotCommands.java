@@ -8,14 +8,24 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command.CloneSnapshot;
 import io.ashlar.metadata.api.Command.DeleteSnapshot;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.api.SnapshotPages;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.SnapshotCreation;
+import io.ashlar.ops.action.SnapshotDiff;
+import io.ashlar.ops.action.SnapshotRevert;
+import io.ashlar.ops.action.SnapshotSchedules;
+import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumeExports;
 import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.cli.session.Confirmation;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.Warnings;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.MarkReport;
 import io.ashlar.ops.report.SnapshotsReport;
@@ -27,7 +37,6 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -46,19 +55,6 @@ final class SnapshotCommands {
         this.warnings = new Warnings(session, err);
         this.session = session;
         this.confirmation = confirmation;
-    }
-
-    /**
-     * Parses {@code VOLUME@NAME}.
-     *
-     * @throws IllegalArgumentException if it is none
-     */
-    static SnapshotName parse(String text) {
-        return SnapshotName.of(text)
-                .filter(name -> !name.volume().isEmpty() && !name.snapshot().isEmpty())
-                .orElseThrow(() ->
-                        new IllegalArgumentException(
-                                "'" + text + "' is not VOLUME@NAME, for example demo@monday"));
     }
 
     @Command(
@@ -94,13 +90,13 @@ final class SnapshotCommands {
         if (volume.isPresent()) {
             Answer shown = metadata.ask(new ShowVolume(volume.get()));
             return SnapshotsReport.of(
-                    Session.accept(shown, Answer.Volume.class).view(), Instant.now());
+                    Answers.expect(shown, Answer.Volume.class).view(), Instant.now());
         }
         List<SnapshotRow> all =
                 new SnapshotPages(query ->
-                        Session.accept(metadata.ask(query), Answer.Snapshots.class))
+                        Answers.expect(metadata.ask(query), Answer.Snapshots.class))
                         .all();
-        Map<VolumeId, String> names = Session.pages(metadata).all(false).names();
+        Map<VolumeId, String> names = Answers.volumePages(metadata).all(false).names();
         return SnapshotsReport.of(names, all, Instant.now());
     }
 
@@ -158,7 +154,8 @@ final class SnapshotCommands {
         String all = String.join(",", volumes);
         if (snapshots
                 && !yes
-                && !confirmation.confirm("Delete all scheduled snapshots of " + all + " for ever?")) {
+                && !confirmation.confirm(
+                        "Delete all scheduled snapshots of " + all + " for ever?")) {
             throw new StorageException(
                     ErrorCode.INVALID, "the schedules stay: the answer was not yes");
         }
@@ -186,21 +183,15 @@ final class SnapshotCommands {
                             paramLabel = "N",
                             description = "Copies, each on another server; as its origin has.")
                     Optional<Integer> mirrors) {
-        VolumePolicy policy =
-                session.ask(new ShowVolume(of.volume()), Answer.Volume.class)
-                        .view()
-                        .volume()
-                        .policy();
-        // One request id for all attempts of this invocation: a retry makes no second volume.
-        CloneSnapshot command =
-                new CloneSnapshot(
-                        UUID.randomUUID(),
-                        of.volume(),
-                        of.snapshot(),
-                        name,
-                        size.map(ByteSize::bytes).orElse(0L),
-                        PolicyOptions.mirrors(mirrors.orElse(policy.mirrors()), policy));
-        session.print(VolumeReport.of(session.submit(command, Answer.Volume.class).view()));
+        VolumePolicy policy = session.volume(of.volume()).volume().policy();
+        VolumeView clone =
+                new VolumeCreation(session)
+                        .createClone(
+                                of,
+                                name,
+                                size.map(ByteSize::bytes).orElse(0L),
+                                PolicyOptions.mirrors(mirrors.orElse(policy.mirrors()), policy));
+        session.print(VolumeReport.of(clone));
     }
 
     @Command(
@@ -231,8 +222,8 @@ final class SnapshotCommands {
                     "Prints what is to be kept of a snapshot to be told later what changed"
                             + " since, also when it is deleted.")
     void mark(@Parameters(paramLabel = "VOLUME@NAME") SnapshotName name) {
-        SnapshotSource source = new SnapshotDiff(session).source(name.toString());
-        session.print(new MarkReport(SnapshotMark.of(source.snapshot()).in(session.cluster())));
+        SnapshotSource source = new VolumeExports(session).source(name.toString());
+        session.print(new MarkReport(SnapshotMark.of(source.snapshot()).in(session.clusterId())));
     }
 
     @Command(
@@ -250,7 +241,9 @@ final class SnapshotCommands {
                                     "Also while a server serves the volume: a client that has it"
                                             + " mounted is confused.")
                     boolean force) {
-        if (!yes && !confirmation.confirm("Revert volume '" + name.volume() + "' to '" + name + "'?")) {
+        if (!yes
+                && !confirmation.confirm(
+                        "Revert volume '" + name.volume() + "' to '" + name + "'?")) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "volume '" + name.volume() + "' stays as it is: the answer was not yes");

@@ -4,6 +4,8 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.raft.PeerState;
 import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.PeerReport;
 import io.ashlar.ops.report.StatusReport;
 import java.util.List;
@@ -31,9 +33,12 @@ final class StatusCommand implements Runnable {
                 session.withClient(
                         survey,
                         metadata ->
-                                Session.accept(
+                                Answers.expect(
                                         metadata.ask(new ShowStatus()), Answer.Status.class));
-        var _ = survey.over().completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
+        var _ =
+                survey.over()
+                        .completeOnTimeout(false, PEER_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
         List<PeerState> peers = survey.peers();
         session.print(
                 StatusReport.of(

@@ -1,5 +1,8 @@
 package io.ashlar.ops.cli;
 
+import io.ashlar.ops.cli.session.Confirmation;
+import io.ashlar.ops.cli.session.DevClusters;
+import io.ashlar.ops.cli.session.Session;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;

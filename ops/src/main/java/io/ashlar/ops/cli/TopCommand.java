@@ -3,6 +3,9 @@ package io.ashlar.ops.cli;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.cli.session.OutputFormat;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.report.TopReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,7 +40,7 @@ final class TopCommand implements Runnable {
 
     private static TopReport report(MetadataClient metadata) {
         Answer.Servers servers =
-                Session.accept(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
+                Answers.expect(metadata.ask(new Query.ListServers(true)), Answer.Servers.class);
         return TopReport.of(servers.reports().values());
     }
 }

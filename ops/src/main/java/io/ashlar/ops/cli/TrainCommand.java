@@ -11,7 +11,10 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.Query.ShowStatus;
 import io.ashlar.metadata.api.Query.ShowVolume;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.VolumeHandover;
 import io.ashlar.ops.attach.PlainClient;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.daemon.EmbeddedCluster;
 import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.VolumeReport;
@@ -65,12 +68,16 @@ final class TrainCommand implements Runnable {
                                 (long) BLOCKS * BLOCK,
                                 0,
                                 new VolumePolicy(3, 1));
-                Session.patiently(() -> session.submit(create, Answer.Volume.class));
+                Answers.retryWhileUnavailable(() -> session.submit(create, Answer.Volume.class));
                 session.print(
                         VolumeReport.of(ask(new ShowVolume(VOLUME), Answer.Volume.class).view()));
                 serve(cluster);
                 session.print(StatusReport.of(ask(new ShowStatus(), Answer.Status.class)));
-                new AotDaemonTraining(directory, cluster.group(), cluster.group().getLast().port() + 1, err)
+                new AotDaemonTraining(
+                                directory,
+                                cluster.group(),
+                                cluster.group().getLast().port() + 1,
+                                err)
                         .run();
             } finally {
                 FileTree.delete(directory);
@@ -82,7 +89,7 @@ final class TrainCommand implements Runnable {
     }
 
     private <A extends Answer> A ask(Query query, Class<A> expected) {
-        return Session.patiently(() -> session.ask(query, expected));
+        return Answers.retryWhileUnavailable(() -> session.ask(query, expected));
     }
 
     /** Clients at the coordinator and elsewhere, while the volume goes from server to server. */

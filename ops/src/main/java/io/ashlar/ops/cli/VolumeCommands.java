@@ -7,8 +7,6 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command.ConfigureVolume;
-import io.ashlar.metadata.api.Command.CreateVolume;
 import io.ashlar.metadata.api.Command.DeleteVolume;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query.ListServers;
@@ -18,9 +16,27 @@ import io.ashlar.metadata.api.VolumeSelection;
 import io.ashlar.metadata.model.Origin;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumePolicy;
-import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.model.VolumeState;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.Answers;
+import io.ashlar.ops.action.ClientReconnect;
+import io.ashlar.ops.action.KeyRewrap;
+import io.ashlar.ops.action.MetadataRequests;
+import io.ashlar.ops.action.OverwriteGuard;
+import io.ashlar.ops.action.VolumeCreation;
+import io.ashlar.ops.action.VolumeDeletion;
+import io.ashlar.ops.action.VolumeGrowth;
+import io.ashlar.ops.action.VolumeHandover;
+import io.ashlar.ops.action.VolumeOverride;
+import io.ashlar.ops.action.VolumePolicyChange;
+import io.ashlar.ops.action.VolumePublication;
+import io.ashlar.ops.cli.image.ImageTransfer;
+import io.ashlar.ops.cli.session.CopyProgress;
+import io.ashlar.ops.cli.session.OutputFormat;
+import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.cli.session.Terminal;
+import io.ashlar.ops.cli.session.Warnings;
+import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.report.DoneReport;
 import io.ashlar.ops.report.JsonPages;
 import io.ashlar.ops.report.OverrideReport;
@@ -31,9 +47,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -77,17 +90,11 @@ final class VolumeCommands {
                                     "Encrypts the volume. The first master key of the file wraps"
                                             + " its key.")
                     Optional<Path> masterKey) {
-        Optional<WrappedKey> key = VolumeCreation.from(masterKey);
-        // One request id for all attempts of this invocation: a retry makes no second volume.
-        CreateVolume command =
-                new CreateVolume(
-                        UUID.randomUUID(),
-                        name,
-                        size.bytes(),
-                        extentSize.bytes(),
-                        policy.of(DEFAULT_POLICY).withKey(key));
-        VolumeView created = VolumeCreation.make(session, command);
-        if (!created.volume().policy().equals(command.policy())) {
+        Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
+        VolumePolicy wanted = policy.of(DEFAULT_POLICY).withKey(key);
+        VolumeView created =
+                new VolumeCreation(session).create(name, size.bytes(), extentSize.bytes(), wanted);
+        if (!created.volume().policy().equals(wanted)) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
                     "volume '%s' is made, but without limits: the metadata group runs a version that knows none; upgrade it, then use 'volume set'"
@@ -141,13 +148,13 @@ final class VolumeCommands {
     }
 
     private static VolumesReport all(MetadataClient metadata, VolumeSelection wanted) {
-        return VolumesReport.of(Session.pages(metadata).all(true, wanted));
+        return VolumesReport.of(Answers.volumePages(metadata).all(true, wanted));
     }
 
     private boolean streamJson(MetadataClient metadata, VolumeSelection wanted) {
         JsonPages json = new JsonPages("volumes");
         String next =
-                Session.pages(metadata)
+                Answers.volumePages(metadata)
                         .each(
                                 true,
                                 wanted,
@@ -160,7 +167,7 @@ final class VolumeCommands {
     /** Prints what is there while the rest is asked for. */
     private String stream(MetadataClient metadata, VolumeSelection wanted) {
         VolumesReport.Listing listing = new VolumesReport.Listing();
-        return Session.pages(metadata)
+        return Answers.volumePages(metadata)
                 .each(
                         true,
                         wanted,
@@ -174,7 +181,7 @@ final class VolumeCommands {
     void show(@Parameters(paramLabel = "NAME") String name) {
         session.print(
                 session.withClient(metadata -> {
-                    VolumeView view = CoordinatorRefresh.view(metadata.ask(new ShowVolume(name)));
+                    VolumeView view = Answers.volume(metadata.ask(new ShowVolume(name)));
                     VolumeReport report = VolumeReport.of(view).withBackups(metadata);
                     return view.volume()
                             .origin()
@@ -184,7 +191,7 @@ final class VolumeCommands {
     }
 
     private static String name(MetadataClient metadata, Origin origin) {
-        VolumeView view = CoordinatorRefresh.view(metadata.ask(new ReadVolume(origin.volume())));
+        VolumeView view = Answers.volume(metadata.ask(new ReadVolume(origin.volume())));
         return view.volume().name()
                 + "@"
                 + view.snapshots().stream()
@@ -210,13 +217,8 @@ final class VolumeCommands {
             @Option(names = "--reconnect", description = "Then do as 'volume reconnect' does.")
                     boolean reconnect) {
         session.print(
-                session.withClient(metadata -> {
-                    VolumeReport grown = new VolumeGrowth(metadata, name).run(size.bytes());
-                    if (reconnect) {
-                        new ClientReconnect(metadata, name).run();
-                    }
-                    return grown;
-                }));
+                session.withClient(
+                        metadata -> new VolumeGrowth(metadata, name).run(size.bytes(), reconnect)));
     }
 
     @Command(
@@ -226,13 +228,8 @@ final class VolumeCommands {
                             + " without an error at them. Mirrors come and go after that.")
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
         session.print(
-                session.withClient(metadata -> {
-                    VolumeRow row = CoordinatorRefresh.view(metadata.ask(new ShowVolume(name))).volume();
-                    ConfigureVolume command =
-                            new ConfigureVolume(row.id(), row.policy(), policy.of(row.policy()));
-                    VolumeView changed = CoordinatorRefresh.view(metadata.submit(command));
-                    return VolumeReport.of(CoordinatorRefresh.await(metadata, changed));
-                }));
+                session.withClient(
+                        metadata -> new VolumePolicyChange(metadata, name).run(policy::of)));
     }
 
     @Command(
@@ -286,7 +283,10 @@ final class VolumeCommands {
                             paramLabel = "NODE",
                             description = "From this one alone; else from all.")
                     Optional<String> node) {
-        session.print(session.withClient(metadata -> new VolumePublication(metadata, name).run(node)));
+        session.print(
+                session.withClient(metadata ->
+                        new VolumePublication(MetadataRequests.over(metadata), name)
+                                .revoke(node, Driver::nodeId)));
     }
 
     @Command(
@@ -310,7 +310,11 @@ final class VolumeCommands {
         Warnings warnings = new Warnings(session, progress);
         session.print(
                 transfer(name)
-                        .importFrom(file, format, new OverwriteGuard(session, name, warnings), options));
+                        .importFrom(
+                                file,
+                                format,
+                                new OverwriteGuard(session, name, warnings),
+                                options.policy()));
         warnings.succeeded();
     }
 
@@ -331,13 +335,7 @@ final class VolumeCommands {
         return new ImageTransfer(
                 session.ask(new ShowVolume(name), Answer.Volume.class).view(),
                 session.ask(new ListServers(), Answer.Servers.class).servers(),
-                session.format() == OutputFormat.JSON ? _ -> {} : this::showProgress);
-    }
-
-    /** Over the line before; the report gets a line of its own. */
-    private void showProgress(String line) {
-        progress.print("\r" + line + (line.contains("100 %") ? "\n" : ""));
-        progress.flush();
+                () -> CopyProgress.of(session, progress));
     }
 
     @Command(
@@ -409,11 +407,8 @@ final class VolumeCommands {
         if (!yes && session.format() == OutputFormat.TEXT && Terminal.isInteractive()) {
             Terminal.confirm("Delete volume '" + name + "' with all that it holds?");
         }
-        Runnable pause = () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
-        session.withClient(metadata ->
-                Session.accept(
-                        new VolumeDeletion(metadata, pause).run(new DeleteVolume(name, force, snapshots)),
-                        Answer.Done.class));
+        DeleteVolume command = new DeleteVolume(name, force, snapshots);
+        session.withClient(metadata -> new VolumeDeletion(metadata).run(command));
         session.print(new DoneReport("deleted", name));
     }
 }

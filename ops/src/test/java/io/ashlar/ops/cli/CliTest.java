@@ -26,6 +26,7 @@ import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.cli.session.Session;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -88,7 +89,7 @@ class CliTest {
     }
 
     private int run(String... args) {
-        return run(Map.of(Ashlar.GROUP_VARIABLE, "127.0.0.1:6001"), args);
+        return run(Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"), args);
     }
 
     private JsonNode json(String... args) throws Exception {
@@ -294,9 +295,9 @@ class CliTest {
 
     @Test
     void aWrongGroupInTheEnvironmentIsNamedInOneLine() {
-        Map<String, String> wrong = Map.of(Ashlar.GROUP_VARIABLE, "m1");
+        Map<String, String> wrong = Map.of(Session.GROUP_VARIABLE, "m1");
         assertEquals(1, run(wrong, "status"));
-        assertTrue(err.contains(Ashlar.GROUP_VARIABLE) && err.contains("'m1' is not"), err);
+        assertTrue(err.contains(Session.GROUP_VARIABLE) && err.contains("'m1' is not"), err);
         assertEquals(1, err.lines().count(), err);
         assertEquals(0, run(wrong, "--metadata", "127.0.0.1:6001", "status"), () -> err);
         assertEquals(0, run(wrong, "completion", "bash"), () -> err);

@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Command.ExpireServer;
 import io.ashlar.metadata.api.Command.OfferedDevice;
 import io.ashlar.metadata.api.Command.RegisterServer;
 import io.ashlar.metadata.catalog.Catalog;
+import io.ashlar.ops.cli.session.Session;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -61,7 +62,7 @@ class DeviceReturnTest {
         int code =
                 Ashlar.commandLine(
                                 (group, tls) -> catalog,
-                                Map.of(Ashlar.GROUP_VARIABLE, "127.0.0.1:6001"),
+                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 to,
                                 to)
                         .execute("device", "adopt", disk.toString(), "--dir", server.toString());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.cli.config.OptionsFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -13,6 +13,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.cli.session.Session;
 import io.ashlar.ops.runner.TestCatalog;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,7 +75,7 @@ class ScheduledBackupCliTest implements MetadataClient {
         int code =
                 Ashlar.commandLine(
                                 (_, _) -> this,
-                                Map.of(Ashlar.GROUP_VARIABLE, "127.0.0.1:1"),
+                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:1"),
                                 new PrintWriter(output, true),
                                 new PrintWriter(errors, true),
                                 words)

@@ -23,6 +23,8 @@ import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotGroup;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.cli.session.Confirmation;
+import io.ashlar.ops.cli.session.Session;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -145,7 +147,7 @@ class SnapshotCliTest implements MetadataClient {
         int code =
                 Ashlar.commandLine(
                                 (_, _) -> this,
-                                Map.of(Ashlar.GROUP_VARIABLE, "127.0.0.1:6001"),
+                                Map.of(Session.GROUP_VARIABLE, "127.0.0.1:6001"),
                                 new PrintWriter(printed, true),
                                 new PrintWriter(complained, true))
                         .execute(args);

@@ -2,6 +2,7 @@ package io.ashlar.ops.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.ashlar.ops.cli.session.Session;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.Map;

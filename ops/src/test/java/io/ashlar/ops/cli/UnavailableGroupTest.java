@@ -9,19 +9,15 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.raft.MetadataGroup;
-import io.ashlar.metadata.raft.PeerSurvey;
+import io.ashlar.ops.cli.session.Session;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,23 +81,6 @@ class UnavailableGroupTest {
         assertTrue(output.strip().endsWith("; nothing was changed"), output);
     }
 
-    /** A script starts the group's processes, and makes its first volume at once. */
-    @Test
-    void aCommandWaitsForAGroupThatMayBeStarting() throws Exception {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        HostPort closedPort;
-        try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            closedPort = new HostPort("127.0.0.1", closed.getLocalPort());
-        }
-        PeerSurvey survey = new MetadataGroup(List.of(closedPort), Optional.empty()).survey();
-        PendingRequest<Answer> request = new PendingRequest<>(new PeerProbes(survey), answer::join);
-        var _ = survey.over().join(); // nobody is there
-        CompletableFuture<Answer> got = CompletableFuture.supplyAsync(request::answerAllowingStartup);
-        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)
-                .execute(() -> answer.complete(new Answer.Done()));
-        assertEquals(new Answer.Done(), got.join());
-    }
-
     private static String askFrozen(String command) throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             HostPort peer = new HostPort("127.0.0.1", frozen.getLocalPort());
@@ -120,7 +99,7 @@ class UnavailableGroupTest {
                         () ->
                                 Ashlar.commandLine(
                                                 (_, _) -> new HangingClient(),
-                                                Map.of(Ashlar.GROUP_VARIABLE, peer.toString()),
+                                                Map.of(Session.GROUP_VARIABLE, peer.toString()),
                                                 new PrintWriter(output, true),
                                                 new PrintWriter(output, true))
                                         .execute(command.split(" ")));

@@ -1,0 +1,59 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+
+/** Unwraps the metadata group's answers, and turns a rejection into a {@link StorageException}. */
+public final class Answers {
+
+    private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(1);
+
+    private Answers() {}
+
+    /** Returns the answer as the expected type, or throws the rejection that it is. */
+    public static <A extends Answer> A expect(Answer answer, Class<A> expected) {
+        if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
+            throw new StorageException(code, message);
+        }
+        return expected.cast(answer);
+    }
+
+    /** Returns the volume in an answer. */
+    public static VolumeView volume(Answer answer) {
+        return expect(answer, Answer.Volume.class).view();
+    }
+
+    /** Returns a reader that lists volumes page by page. */
+    public static VolumePages volumePages(MetadataClient metadata) {
+        return new VolumePages(query -> expect(metadata.ask(query), Answer.Volumes.class));
+    }
+
+    /**
+     * Retries a request while the group is unavailable, for example during start-up or an election.
+     *
+     * @throws StorageException the last failure, after one minute
+     */
+    public static <T> T retryWhileUnavailable(Supplier<T> request) {
+        long startNanos = System.nanoTime();
+        Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250));
+        while (true) {
+            try {
+                return request.get();
+            } catch (StorageException e) {
+                if (e.code() != ErrorCode.UNAVAILABLE
+                        || System.nanoTime() - startNanos > RETRY_TIMEOUT.toNanos()) {
+                    throw e;
+                }
+                LockSupport.parkNanos(backoff.next().toNanos());
+            }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.SnapshotSource;
+import io.ashlar.ops.tool.IfEnded;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
+
+/** Makes and repairs backups, with the snapshot that they need of the cluster. */
+public final class BackupCreation {
+    /** Writes a snapshot to the store. */
+    private interface SaveOperation {
+        Backup save(ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress);
+    }
+
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ClusterAccess cluster;
+    private final Consumer<String> errors;
+    private final Supplier<Progress> newProgress;
+    private final String store;
+    private final Consumer<String> warnings;
+
+    public BackupCreation(
+            ClusterAccess cluster,
+            String store,
+            Supplier<Progress> newProgress,
+            Consumer<String> warnings,
+            Consumer<String> errors) {
+        this.store = store;
+        this.warnings = warnings;
+        this.cluster = cluster;
+        this.errors = errors;
+        this.newProgress = newProgress;
+    }
+
+    /** Saves {@code VOLUME@NAME}, or a volume as it is now. */
+    public Backup create(Backups backups, String target, boolean full) {
+        SaveOperation operation = full ? backups::createFull : backups::create;
+        return SnapshotName.of(target)
+                .map(given -> save(operation, target, given.snapshot()))
+                .orElseGet(() -> saveCurrent(operation, target));
+    }
+
+    /** Saves a volume as it is now, and repairs its earlier backups from that. */
+    public Backup repair(Backups backups, String volume) {
+        return saveCurrent(backups::repair, volume);
+    }
+
+    private Backup saveCurrent(SaveOperation operation, String volume) {
+        String now = Backups.nameAt(Instant.now());
+        SnapshotName temporary = new SnapshotName(volume, "backup-" + now);
+        cluster.withClient(metadata ->
+                new SnapshotCreation(metadata, SNAPSHOT_TIMEOUT).run(List.of(temporary)));
+        Backup backup;
+        try (IfEnded _ = new IfEnded(() -> deleteOrReport(temporary))) {
+            backup = save(operation, temporary.toString(), now);
+        } catch (RuntimeException | OutOfMemoryError e) { // the first cause is the one to report
+            deleteOrReport(temporary);
+            throw e;
+        }
+        delete(temporary);
+        return backup;
+    }
+
+    private void delete(SnapshotName snapshot) {
+        cluster.submit(
+                new Command.DeleteSnapshot(snapshot.volume(), snapshot.snapshot()),
+                Answer.Done.class);
+    }
+
+    private void deleteOrReport(SnapshotName snapshot) {
+        try {
+            delete(snapshot);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                errors.accept("%s; delete the snapshot '%s'".formatted(e.getMessage(), snapshot));
+            }
+        }
+    }
+
+    private Backup save(SaveOperation operation, String snapshot, String name) {
+        SnapshotSource source = new VolumeExports(cluster).source(snapshot);
+        long size = source.snapshot().sizeBytes();
+        Progress progress = newProgress.get();
+        Backup backup;
+        try {
+            backup =
+                    operation.save(
+                            cluster.clusterId(), source, name, done -> progress.show(done, size));
+        } finally {
+            progress.end();
+        }
+        recordSuccess(source.snapshot(), name);
+        return backup;
+    }
+
+    /**
+     * The backup is good without this record, which a group of an earlier version does not know.
+     */
+    private void recordSuccess(SnapshotRow snapshot, String name) {
+        try {
+            BackupRow row =
+                    new BackupRow(
+                            snapshot.volume(),
+                            snapshot.id(),
+                            snapshot.atMillis(),
+                            StoreLocation.of(store),
+                            name);
+            cluster.submit(new Command.RecordBackup(row, 0, 0), Answer.Done.class);
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.WRONG_VERSION) {
+                warnings.accept(
+                        "the backup is stored, but 'volume show' and the metrics will not know of it: "
+                                + e.getMessage());
+            }
+        }
+    }
+}

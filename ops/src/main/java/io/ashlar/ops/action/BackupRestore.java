@@ -1,0 +1,179 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.backup.Backup;
+import io.ashlar.ops.backup.Backups;
+import io.ashlar.ops.backup.ImageFile;
+import io.ashlar.ops.backup.RestoreTarget;
+import io.ashlar.ops.report.RestoreReport;
+import io.ashlar.ops.report.TransferReport;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Writes a backup to a new volume, over an existing one, or to an image file. */
+public final class BackupRestore {
+    private final ClusterAccess cluster;
+    private final Backups backups;
+    private final Backup backup;
+    private final boolean skipUnreadable;
+    private final Consumer<String> warnings;
+    private final Consumer<String> errors;
+    private final Supplier<Progress> newProgress;
+    private final long startNanos = System.nanoTime();
+    private List<Backups.Skipped> skipped = List.of();
+
+    public BackupRestore(
+            ClusterAccess cluster,
+            Backups backups,
+            Backup backup,
+            boolean skipUnreadable,
+            Supplier<Progress> newProgress,
+            Consumer<String> warnings,
+            Consumer<String> errors) {
+        this.cluster = cluster;
+        this.backups = backups;
+        this.backup = backup;
+        this.skipUnreadable = skipUnreadable;
+        this.warnings = warnings;
+        this.errors = errors;
+        this.newProgress = newProgress;
+    }
+
+    /** Needs no cluster. */
+    public RestoreReport toFile(Path file, boolean overwrite) {
+        try (ImageFile image = ImageFile.create(file, backup.size(), overwrite)) {
+            write(image);
+            image.commit();
+        }
+        return report(file.toString(), Optional.empty());
+    }
+
+    /** A new volume is deleted again if the restore fails. */
+    public RestoreReport toVolume(
+            String name, Optional<OverwritePolicy> overwrite, VolumePolicy policy) {
+        Optional<VolumeView> existing = find(name);
+        if (existing.isEmpty()) {
+            create(name, policy);
+            new NewVolumeGuard(name, () -> delete(name), errors).fill(() -> write(name, false));
+            return report(name, Optional.empty());
+        }
+        OverwritePolicy options =
+                overwrite.orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.ALREADY_EXISTS,
+                                "volume '%s' exists: name another with --to, or add --overwrite to replace its content"
+                                        .formatted(name)));
+        checkFit(existing.get(), policy.key().isPresent());
+        OverwriteGuard guard = new OverwriteGuard(cluster, name, warnings);
+        Optional<SnapshotName> saved = guard.prepare("restore", options, () -> verify(name));
+        try {
+            write(name, true);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw guard.partial(e, "restored", saved);
+        }
+        return report(name, saved);
+    }
+
+    private Optional<VolumeView> find(String name) {
+        Query named = new Query.ListVolumes(false, VolumeSelection.named(name));
+        return cluster.ask(named, Answer.Volumes.class).volumes().stream()
+                        .anyMatch(volume -> volume.name().equals(name))
+                ? Optional.of(cluster.ask(new Query.ShowVolume(name), Answer.Volume.class).view())
+                : Optional.empty();
+    }
+
+    private void checkFit(VolumeView existing, boolean encrypted) {
+        String name = existing.volume().name();
+        if ((backup.encrypted() || encrypted) && existing.volume().policy().key().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "volume '%s' is not encrypted: restore to a new one, with --master-key FILE"
+                            .formatted(name));
+        }
+        if (existing.volume().sizeBytes() < backup.size()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "the backup is of %s, volume '%s' has %s: grow it first, or restore to a new one"
+                            .formatted(
+                                    new ByteSize(backup.size()),
+                                    name,
+                                    new ByteSize(existing.volume().sizeBytes())));
+        }
+    }
+
+    /** Reads the whole backup as the restore will, and discards the data. */
+    private void verify(String volume) {
+        try {
+            write(RestoreTarget.DISCARD);
+        } catch (StorageException e) {
+            throw new StorageException(
+                    e.code(), "%s; volume '%s' is unchanged".formatted(e.getMessage(), volume), e);
+        }
+    }
+
+    private void create(String name, VolumePolicy policy) {
+        if (backup.encrypted() && policy.key().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "volume '%s' was encrypted when it was saved: add --master-key FILE to encrypt the new one"
+                            .formatted(backup.volume()));
+        }
+        new VolumeCreation(cluster).create(name, backup.size(), 0, policy);
+    }
+
+    private void write(String name, boolean zeroFirst) {
+        try (BulkClient volume = new VolumeExports(cluster).attach(name)) {
+            if (zeroFirst) {
+                volume.zero(0, volume.bytes());
+            }
+            write(RestoreTarget.of(volume));
+        }
+    }
+
+    private void write(RestoreTarget target) {
+        Progress progress = newProgress.get();
+        try {
+            skipped =
+                    backups.restoreTo(
+                            backup,
+                            target,
+                            skipUnreadable,
+                            done -> progress.show(done, backup.size()));
+        } finally {
+            progress.end();
+        }
+    }
+
+    /** Also while it is attached, which only this command has done. */
+    private void delete(String name) {
+        cluster.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
+    }
+
+    private RestoreReport report(String target, Optional<SnapshotName> saved) {
+        return new RestoreReport(
+                new TransferReport(
+                        "restored",
+                        target,
+                        backup.volume() + "@" + backup.name(),
+                        "backup",
+                        backup.data(),
+                        (System.nanoTime() - startNanos) / 1e9,
+                        saved.map(SnapshotName::toString)),
+                skipped.stream()
+                        .map(range -> new RestoreReport.Range(range.offset(), range.length()))
+                        .toList());
+    }
+}

@@ -1,0 +1,51 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.ops.report.DoneReport;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Has every server close its clients' connections to a volume, and waits until all have. */
+public final class ClientReconnect {
+
+    /** Servers hear of it with their next heartbeats. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private final MetadataClient metadata;
+    private final String volume;
+
+    public ClientReconnect(MetadataClient metadata, String volume) {
+        this.metadata = metadata;
+        this.volume = volume;
+    }
+
+    public DoneReport run() {
+        // The same number each time: a new leader of the group knows nothing of what the last one
+        // was asked, and no server heeds it twice.
+        Query query = new Query.WantReconnect(volume, new SecureRandom().nextLong());
+        long startNanos = System.nanoTime();
+        Answer.Reconnect wanted = ask(query);
+        while (!wanted.awaited().isEmpty()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "clients of volume '%s' at %s stay connected as they are: no word from there within %d s; an older version does not know of this"
+                                .formatted(volume, wanted.awaited(), TIMEOUT.toSeconds()));
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            wanted = ask(query);
+        }
+        return new DoneReport("reconnected", volume);
+    }
+
+    private Answer.Reconnect ask(Query query) {
+        return Answers.expect(metadata.ask(query), Answer.Reconnect.class);
+    }
+}

@@ -1,0 +1,40 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Access to both the metadata group and the storage servers, for actions that move data. */
+public interface ClusterAccess extends MetadataRequests {
+
+    /** Runs {@code work} with a metadata client, which is valid only until it returns. */
+    <R> R withClient(Function<MetadataClient, R> work);
+
+    /** Returns the certificates for connections to the cluster, if it uses TLS. */
+    Optional<TlsFiles> tls();
+
+    @Override
+    default <A extends Answer> A ask(Query query, Class<A> expected) {
+        return withClient(metadata -> Answers.expect(metadata.ask(query), expected));
+    }
+
+    @Override
+    default <A extends Answer> A submit(Command command, Class<A> expected) {
+        return withClient(metadata -> Answers.expect(metadata.submit(command), expected));
+    }
+
+    /** Reads the cluster's id. */
+    default ClusterId clusterId() {
+        return ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
+    }
+
+    /** Lists all volumes, with their health if {@code health} is set. */
+    default Answer.Volumes volumes(boolean health) {
+        return withClient(metadata -> Answers.volumePages(metadata).all(health));
+    }
+}

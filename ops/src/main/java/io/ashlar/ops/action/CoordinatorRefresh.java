@@ -1,0 +1,44 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeView;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+
+/** Waits until a volume's coordinator serves it as the tables have it since a change. */
+final class CoordinatorRefresh {
+
+    /** A coordinator reads its volumes' rows every second or so, and takes milliseconds then. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    private CoordinatorRefresh() {}
+
+    /**
+     * Waits.
+     *
+     * @param changed what the change was answered with
+     */
+    static VolumeView await(MetadataClient metadata, VolumeView changed) {
+        VolumeView now = changed;
+        long startNanos = System.nanoTime();
+        while (now.volume().outgrown()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "volume '%s' is changed, but its coordinator on server '%s' has not followed after %d s: is it well?"
+                                .formatted(
+                                        now.volume().name(),
+                                        now.volume().lease().holder().orElseThrow().server(),
+                                        TIMEOUT.toSeconds()));
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            now = Answers.volume(metadata.ask(new Query.ReadVolume(changed.volume().id())));
+        }
+        return now;
+    }
+}

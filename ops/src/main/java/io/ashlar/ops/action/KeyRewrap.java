@@ -1,0 +1,102 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeRow;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Wraps volumes' keys by the current master key. The keys stay, and so does all that is written.
+ */
+public final class KeyRewrap {
+
+    private final MetadataClient metadata;
+    private final MasterKeys keys;
+
+    public KeyRewrap(MetadataClient metadata, MasterKeys keys) {
+        this.metadata = metadata;
+        this.keys = keys;
+    }
+
+    /** One volume, which has to be encrypted. */
+    public List<String> one(String name) {
+        List<String> done = List.of();
+        while (done.isEmpty()) { // it was changed meanwhile
+            done = rewrap(List.of(encrypted(name)));
+        }
+        return done;
+    }
+
+    private VolumeRow encrypted(String name) {
+        VolumeRow row = Answers.volume(metadata.ask(new Query.ShowVolume(name))).volume();
+        if (row.policy().key().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID, "volume '%s' is not encrypted".formatted(name));
+        }
+        return row;
+    }
+
+    /**
+     * All that are encrypted, also those that are made meanwhile. None changes unless every key can
+     * be unwrapped.
+     */
+    public List<String> all() {
+        Set<String> done = new LinkedHashSet<>();
+        List<VolumeRow> remaining = withOldMasterKey();
+        while (!remaining.isEmpty()) {
+            done.addAll(rewrap(remaining));
+            remaining = withOldMasterKey();
+        }
+        return List.copyOf(done);
+    }
+
+    /** Those whose keys another master key wraps. */
+    private List<VolumeRow> withOldMasterKey() {
+        VolumePages pages =
+                new VolumePages(query -> Answers.expect(metadata.ask(query), Answer.Volumes.class));
+        return pages.all(false).volumes().stream()
+                .filter(row ->
+                        row.policy()
+                                .key()
+                                .filter(key -> !key.master().equals(keys.current()))
+                                .isPresent())
+                .toList();
+    }
+
+    private List<String> rewrap(List<VolumeRow> volumes) {
+        List<Command.ConfigureVolume> changes = volumes.stream().map(this::change).toList();
+        List<String> done = new ArrayList<>();
+        for (int i = 0; i < changes.size(); i++) {
+            Answer answer = metadata.submit(changes.get(i));
+            // One that was changed or deleted meanwhile is looked at again.
+            boolean changed =
+                    answer instanceof Answer.Rejected rejected
+                            && (rejected.code() == ErrorCode.CONFLICT
+                                    || rejected.code() == ErrorCode.NOT_FOUND);
+            if (!changed) {
+                Answers.expect(answer, Answer.Volume.class);
+                done.add(volumes.get(i).name());
+            }
+        }
+        return done;
+    }
+
+    private Command.ConfigureVolume change(VolumeRow row) {
+        VolumePolicy now = row.policy();
+        Optional<WrappedKey> next =
+                now.key().map(key -> keys.wrap(keys.unwrap(key, "volume '" + row.name() + "'")));
+        return new Command.ConfigureVolume(row.id(), now, now.withKey(next));
+    }
+}

@@ -1,0 +1,174 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.common.time.Backoff;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.ops.report.DoneReport;
+import io.ashlar.ops.report.ScheduledBackupsReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+
+/** Sets, lists, removes and runs backup schedules. */
+public final class ScheduledBackups {
+    /** With the backoff between them, about 10 s. */
+    private static final int ATTEMPTS = 16;
+
+    private final MetadataClient metadata;
+
+    public ScheduledBackups(MetadataClient metadata) {
+        this.metadata = metadata;
+    }
+
+    public ScheduledBackupsReport set(
+            List<String> volumes, Recurrence recurrence, BackupTask task) {
+        Command command = new Command.SetJob(volumes, recurrence, task, System.currentTimeMillis());
+        // A new leader refuses until all servers have reported to it.
+        Answer answer = metadata.submit(command);
+        Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
+        for (int attempt = 1;
+                attempt < ATTEMPTS
+                        && answer instanceof Answer.Rejected(ErrorCode code, String _)
+                        && code == ErrorCode.UNAVAILABLE;
+                attempt++) {
+            LockSupport.parkNanos(backoff.next().toNanos());
+            answer = metadata.submit(command);
+        }
+        long id = accept(answer).jobs().getFirst().id();
+        return report(Set.of(id)::contains);
+    }
+
+    public ScheduledBackupsReport list() {
+        return report(_ -> true);
+    }
+
+    public DoneReport remove(List<String> volumes, Optional<String> store) {
+        for (JobRow job : find(volumes, store, true)) {
+            Answers.expect(metadata.submit(new Command.RemoveJob(job.id())), Answer.Done.class);
+        }
+        return new DoneReport("unscheduled", String.join(",", volumes));
+    }
+
+    /**
+     * Requests a run of each schedule that has all these volumes.
+     *
+     * @param wait until the runs have ended; then an error in any of them is thrown
+     */
+    public ScheduledBackupsReport run(List<String> volumes, Optional<String> store, boolean wait) {
+        List<JobRow> jobs = find(volumes, store, false);
+        if (wait && jobs(List.of()).runners().isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE,
+                    "no runner is alive: start 'ashlar runner', or use 'ashlar backup create'");
+        }
+        for (JobRow job : jobs) {
+            Answers.expect(
+                    metadata.submit(new Command.RequestJob(job.id(), job.state().epoch())),
+                    Answer.Done.class);
+        }
+        if (wait) {
+            jobs.forEach(this::await);
+        }
+        return report(jobs.stream().map(JobRow::id).toList()::contains);
+    }
+
+    /** Waits for the end of a run that started after {@code seen} was read. */
+    private void await(JobRow seen) {
+        Backoff backoff = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(2));
+        while (true) {
+            Answer.Jobs now = Answers.retryWhileUnavailable(() -> jobs(seen.volumes()));
+            JobState state =
+                    now.jobs().stream()
+                            .filter(job -> job.id() == seen.id())
+                            .findFirst()
+                            .orElseThrow(() ->
+                                    new StorageException(
+                                            ErrorCode.NOT_FOUND,
+                                            "the schedule was removed meanwhile"))
+                            .state();
+            long lastEnded = state.running() ? state.epoch() - 1 : state.epoch();
+            if (lastEnded > seen.state().epoch()) {
+                if (!state.failure().isEmpty()) {
+                    throw new StorageException(
+                            ErrorCode.IO,
+                            "the backup to %s %s%s"
+                                    .formatted(
+                                            seen.task().store(),
+                                            state.failures() > 0
+                                                    ? "failed, and will be retried: "
+                                                    : "is stored, but ",
+                                            state.failure()));
+                }
+                return;
+            }
+            if (now.runners().isEmpty()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "no runner is alive any more; the backup runs when one is started");
+            }
+            LockSupport.parkNanos(backoff.next().toNanos());
+        }
+    }
+
+    /** With {@code exactly}, a schedule that has further volumes does not match. */
+    private List<JobRow> find(List<String> volumes, Optional<String> store, boolean exactly) {
+        List<VolumeId> ids =
+                volumes.stream()
+                        .distinct()
+                        .map(name ->
+                                Answers.volume(metadata.ask(new Query.ShowVolume(name)))
+                                        .volume()
+                                        .id())
+                        .toList();
+        List<JobRow> found =
+                jobs(ids).jobs().stream()
+                        .filter(job -> store.isEmpty() || store.get().equals(job.task().store()))
+                        .filter(job ->
+                                job.volumes().containsAll(ids)
+                                        && (!exactly || ids.containsAll(job.volumes())))
+                        .toList();
+        if (found.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "no backup schedule%s has %s%s: see 'ashlar backup schedules'"
+                            .formatted(
+                                    store.map(location -> " for " + location).orElse(""),
+                                    exactly ? "exactly " : "",
+                                    String.join(",", volumes)));
+        }
+        return found;
+    }
+
+    private ScheduledBackupsReport report(Predicate<Long> shown) {
+        Answer.Jobs all = jobs(List.of());
+        List<JobRow> jobs = all.jobs().stream().filter(job -> shown.test(job.id())).toList();
+        return ScheduledBackupsReport.of(
+                Answers.volumePages(metadata).all(false).names(),
+                new Answer.Jobs(jobs, all.runners(), List.of(), all.nowMillis()));
+    }
+
+    private Answer.Jobs jobs(List<VolumeId> volumes) {
+        return accept(metadata.ask(new Query.ListJobs(volumes)));
+    }
+
+    private static Answer.Jobs accept(Answer answer) {
+        if (answer instanceof Answer.Rejected(ErrorCode code, String message)
+                && code == ErrorCode.WRONG_VERSION) {
+            throw new StorageException(
+                    code, "backup schedules need an upgraded cluster: " + message);
+        }
+        return Answers.expect(answer, Answer.Jobs.class);
+    }
+}

@@ -1,0 +1,188 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.model.NewsRow;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.report.EventsReport;
+import io.ashlar.ops.report.SnapshotsReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+
+/** Has snapshots planned and waits until their coordinators have taken them: all or none. */
+public final class SnapshotCreation {
+
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+    /** Of events: a snapshot that has just failed is among them. */
+    private static final int RECENT_EVENTS = 50;
+
+    private final MetadataClient metadata;
+    private final long deadline;
+    private final Duration timeout;
+
+    public SnapshotCreation(MetadataClient metadata, Duration timeout) {
+        this.metadata = metadata;
+        this.timeout = timeout;
+        this.deadline = System.nanoTime() + timeout.toNanos();
+    }
+
+    public SnapshotsReport run(List<SnapshotName> names) {
+        List<SnapshotRow> planned = plan(names);
+        try {
+            return awaitTaken(names, planned);
+        } catch (StorageException e) {
+            throw new StorageException(
+                    e.code(), e.getMessage() + "; " + rollBack(names, planned), e);
+        }
+    }
+
+    private List<SnapshotRow> plan(List<SnapshotName> names) {
+        // One request id for all attempts: a repetition plans nothing twice.
+        Command command =
+                new Command.PlanSnapshots(
+                        UUID.randomUUID(),
+                        names.stream()
+                                .map(n -> new Command.WantedSnapshot(n.volume(), n.snapshot()))
+                                .toList(),
+                        System.currentTimeMillis(),
+                        true);
+        Answer answer = metadata.submit(command);
+        // A new leader has to hear from all servers first what they can do.
+        while (answer instanceof Answer.Rejected(ErrorCode code, String _)
+                && code == ErrorCode.UNAVAILABLE
+                && pause()) {
+            answer = metadata.submit(command);
+        }
+        return Answers.expect(answer, Answer.Snapshots.class).snapshots();
+    }
+
+    /** False if the time is over. */
+    private boolean pause() {
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        return System.nanoTime() - deadline < 0;
+    }
+
+    private SnapshotsReport awaitTaken(List<SnapshotName> names, List<SnapshotRow> planned) {
+        Map<VolumeId, String> volumes = new HashMap<>();
+        List<SnapshotRow> taken = new ArrayList<>();
+        for (int i = 0; i < planned.size(); i++) {
+            volumes.put(planned.get(i).volume(), names.get(i).volume());
+            taken.add(awaitTaken(names, names.get(i), planned.get(i)));
+        }
+        return SnapshotsReport.of(volumes, taken, Instant.now());
+    }
+
+    private SnapshotRow awaitTaken(
+            List<SnapshotName> names, SnapshotName name, SnapshotRow planned) {
+        while (true) {
+            VolumeView view =
+                    Answers.expect(
+                                    metadata.ask(new Query.ReadVolume(planned.volume())),
+                                    Answer.Volume.class)
+                            .view();
+            SnapshotRow now =
+                    view.namedSnapshots().stream()
+                            .filter(row -> row.id().equals(planned.id()))
+                            .findFirst()
+                            .orElseThrow(() -> gone(names, name));
+            if (now.taken()) {
+                return now;
+            }
+            if (!pause()) {
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE,
+                        "snapshot '%s' was not taken within %d s: %s"
+                                .formatted(name, timeout.toSeconds(), likelyCause(view, now)));
+            }
+        }
+    }
+
+    /** Why a snapshot that was planned is there no more: one of those may have failed for all. */
+    private StorageException gone(List<SnapshotName> names, SnapshotName name) {
+        if (metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
+                instanceof Answer.News events) {
+            for (NewsRow row : events.rows().reversed()) {
+                if (row.kind() == NewsKind.SNAPSHOT_FAILED
+                        && names.contains(new SnapshotName(row.volume(), row.other()))) {
+                    return new StorageException(ErrorCode.UNAVAILABLE, EventsReport.message(row));
+                }
+            }
+        }
+        return new StorageException(
+                ErrorCode.CONFLICT, "snapshot '" + name + "' was deleted meanwhile");
+    }
+
+    private String likelyCause(VolumeView view, SnapshotRow snapshot) {
+        return snapshot.group()
+                .flatMap(group -> slowest(group.first()))
+                .filter(row -> !row.volume().equals(snapshot.volume()))
+                .map(row -> metadata.ask(new Query.ReadVolume(row.volume())))
+                .filter(Answer.Volume.class::isInstance)
+                .map(shown -> ((Answer.Volume) shown).view())
+                .map(other ->
+                        "it waits for volume '%s'; %s"
+                                .formatted(other.volume().name(), likelyCause(other)))
+                .orElseGet(() -> likelyCause(view));
+    }
+
+    /** The one of a group that is the least far. */
+    private Optional<SnapshotRow> slowest(SnapshotId group) {
+        Query query = new Query.AwaitSnapshots(group, SnapshotGroup.Stage.PLANNED);
+        return metadata.ask(query) instanceof Answer.Snapshots found
+                ? found.snapshots().stream()
+                        .min(Comparator.comparing(row -> row.group().orElseThrow().stage()))
+                : Optional.empty();
+    }
+
+    private static String likelyCause(VolumeView view) {
+        return view.volume()
+                .lease()
+                .holder()
+                .map(h ->
+                        "is server '%s' well, which coordinates the volume, and is no device full?"
+                                .formatted(h.server()))
+                .orElseGet(() ->
+                        "no server coordinates the volume, see 'ashlar explain %s'"
+                                .formatted(view.volume().name()));
+    }
+
+    /** What became of them, for people. */
+    private String rollBack(List<SnapshotName> names, List<SnapshotRow> planned) {
+        try {
+            for (int i = 0; i < planned.size(); i++) {
+                rollBack(names.get(i), planned.get(i));
+            }
+            return "none is kept";
+        } catch (StorageException e) {
+            return "and the metadata group went silent: look what 'ashlar snapshot list' says";
+        }
+    }
+
+    /** Not what somebody made meanwhile under the same name. */
+    private void rollBack(SnapshotName name, SnapshotRow planned) {
+        if (metadata.ask(new Query.ReadVolume(planned.volume())) instanceof Answer.Volume shown
+                && shown.view().namedSnapshots().stream()
+                        .anyMatch(s -> s.id().equals(planned.id()))) {
+            metadata.submit(new Command.DeleteSnapshot(name.volume(), name.snapshot()));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.config.Period;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.ops.report.SchedulesReport;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Makes, shows and ends schedules of snapshots. */
+public final class SnapshotSchedules {
+
+    private final ClusterAccess cluster;
+
+    public SnapshotSchedules(ClusterAccess cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Parses a time of day.
+     *
+     * @throws IllegalArgumentException if it is none
+     */
+    public static LocalTime time(String text) {
+        try {
+            return LocalTime.parse(text);
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' is no time of day; write for example 02:30", e);
+        }
+    }
+
+    public SchedulesReport set(List<String> volumes, Period every, int keep, LocalTime at) {
+        Command command = new Command.SetSchedule(volumes, every, at.toSecondOfDay(), keep);
+        return report(cluster.submit(command, Answer.Schedules.class).schedules());
+    }
+
+    public SchedulesReport list() {
+        return report(all());
+    }
+
+    private List<ScheduleRow> all() {
+        return cluster.ask(new Query.ListSchedules(), Answer.Schedules.class).schedules();
+    }
+
+    private SchedulesReport report(List<ScheduleRow> rows) {
+        return SchedulesReport.of(names(), rows, Instant.now());
+    }
+
+    private Map<VolumeId, String> names() {
+        return cluster.volumes(false).names();
+    }
+
+    /** Ends those of exactly these volumes, all or the one with a period. */
+    public void remove(List<String> volumes, Optional<Period> every, boolean snapshots) {
+        Map<VolumeId, String> names = names();
+        Set<String> wanted = new TreeSet<>(volumes);
+        List<ScheduleRow> found =
+                all().stream()
+                        .filter(row -> every.isEmpty() || every.get().equals(row.every()))
+                        .filter(row -> names(names, row).equals(wanted))
+                        .toList();
+        if (found.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "no schedule%s of %s alone: see 'ashlar snapshot schedules'"
+                            .formatted(
+                                    every.map(period -> " every " + period).orElse(""),
+                                    String.join(",", volumes)));
+        }
+        for (ScheduleRow row : found) {
+            cluster.submit(new Command.RemoveSchedule(row.id(), snapshots), Answer.Done.class);
+        }
+    }
+
+    private static Set<String> names(Map<VolumeId, String> names, ScheduleRow row) {
+        return row.volumes().stream()
+                .map(id -> names.getOrDefault(id, ""))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,95 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.catalog.TableCopy;
+import io.ashlar.metadata.model.TableRow;
+import io.ashlar.metadata.raft.FirstPeer;
+import io.ashlar.metadata.raft.PeerConfig;
+import io.ashlar.metadata.table.MemoryTables;
+import io.ashlar.ops.report.CheckReport;
+import io.ashlar.ops.report.RebuildReport;
+import io.ashlar.ops.tables.Agreement;
+import io.ashlar.ops.tables.Rebuild;
+import io.ashlar.ops.tables.Survey;
+import io.ashlar.ops.tables.TableExport;
+import io.ashlar.ops.tables.TableText;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Files with the mapping tables: from the group or the devices, and into a new peer. */
+public final class TableFiles {
+
+    private TableFiles() {}
+
+    /** Writes the tables as the group has them now. */
+    public static void export(MetadataClient metadata, Path file) {
+        TableText.write(file, TableText.Source.GROUP, to -> TableExport.copy(metadata, to));
+    }
+
+    /**
+     * Compares tables with devices.
+     *
+     * @param rows gives every row of the tables
+     * @throws StorageException {@code INVALID} naming a row that does not fit to the others
+     */
+    public static CheckReport check(Consumer<Consumer<TableRow>> rows, List<Path> descriptions) {
+        MemoryTables tables = new MemoryTables();
+        rows.accept(row -> TableCopy.put(tables, row));
+        TableCopy.complete(tables);
+        Agreement.Result result =
+                Agreement.of(tables, descriptions.stream().map(Survey::read).toList());
+        return new CheckReport(
+                result.volumes(),
+                result.devices(),
+                result.known(),
+                result.mirrors(),
+                result.findings().stream()
+                        .map(found -> new CheckReport.Finding(found.volume(), found.text()))
+                        .toList());
+    }
+
+    /**
+     * Makes a peer's directory.
+     *
+     * @param unchanged whether somebody vouches for it that nothing has changed since the export
+     */
+    public static void importInto(PeerConfig peer, Path file, boolean unchanged) {
+        if (!unchanged) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "%s says which mirrors were in sync when it was written. Has no server run since, say --unchanged; else let the devices tell with 'ashlar metadata rebuild'"
+                            .formatted(file));
+        }
+        FirstPeer.make(peer, Instant.now(), to -> TableText.read(file, to));
+    }
+
+    /** Makes tables of what devices say, if nothing is left to decide. */
+    public static RebuildReport rebuild(
+            List<Path> descriptions, Rebuild.Answers answers, Optional<Path> out) {
+        Rebuild.Result result =
+                Rebuild.of(descriptions.stream().map(Survey::read).toList(), answers);
+        boolean writes = out.isPresent() && !result.open();
+        if (writes) {
+            TableText.write(out.get(), TableText.Source.DEVICES, to -> result.rows().forEach(to));
+        }
+        return new RebuildReport(
+                result.devicesOpen(),
+                result.volumes(),
+                result.mirrors(),
+                result.questions().stream()
+                        .map(q ->
+                                new RebuildReport.Question(
+                                        q.volume(),
+                                        q.name(),
+                                        q.reasons(),
+                                        q.acceptable(),
+                                        q.answered()))
+                        .toList(),
+                writes ? out.get().toString() : "");
+    }
+}

@@ -1,0 +1,70 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.crypt.VolumeKey;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.model.VolumeView;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Creates empty volumes and clones. Each call has one request id, so a retry makes no duplicate.
+ */
+public final class VolumeCreation {
+
+    private final MetadataRequests metadata;
+
+    public VolumeCreation(MetadataRequests metadata) {
+        this.metadata = metadata;
+    }
+
+    /** Generates a volume key, wrapped by the first master key in the file, if a file is given. */
+    public static Optional<WrappedKey> newKey(Optional<Path> masterKeys) {
+        return masterKeys.map(file -> MasterKeys.open(file).wrap(VolumeKey.random()));
+    }
+
+    /**
+     * Creates a volume that reads as zeros. A metadata group that predates encryption ignores the
+     * key; the unencrypted volume that it creates is deleted again.
+     *
+     * @param extentBytes 0 for the default
+     * @throws StorageException {@code WRONG_VERSION} if the group ignored the key
+     */
+    public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
+        Command command =
+                new Command.CreateVolume(UUID.randomUUID(), name, sizeBytes, extentBytes, policy);
+        VolumeView created = metadata.submit(command, Answer.Volume.class).view();
+        if (!created.volume().policy().key().equals(policy.key())) {
+            metadata.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
+            throw new StorageException(
+                    ErrorCode.WRONG_VERSION,
+                    "the metadata group runs a version without encrypted volumes: upgrade it");
+        }
+        return created;
+    }
+
+    /**
+     * Creates a writable clone of a snapshot.
+     *
+     * @param sizeBytes 0 for the snapshot's size
+     */
+    public VolumeView createClone(
+            SnapshotName parent, String name, long sizeBytes, VolumePolicy policy) {
+        Command command =
+                new Command.CloneSnapshot(
+                        UUID.randomUUID(),
+                        parent.volume(),
+                        parent.snapshot(),
+                        name,
+                        sizeBytes,
+                        policy);
+        return metadata.submit(command, Answer.Volume.class).view();
+    }
+}

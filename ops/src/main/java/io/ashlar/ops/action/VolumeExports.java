@@ -1,0 +1,120 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.attach.Addresses;
+import io.ashlar.ops.attach.BulkClient;
+import io.ashlar.ops.attach.BulkExport;
+import io.ashlar.ops.backup.SnapshotSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Looks up volumes and snapshots by name, and opens their NBD exports. */
+public final class VolumeExports {
+
+    private final ClusterAccess cluster;
+
+    public VolumeExports(ClusterAccess cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * Parses {@code VOLUME@NAME}.
+     *
+     * @throws IllegalArgumentException if it is none
+     */
+    public static SnapshotName parseSnapshotName(String text) {
+        return SnapshotName.of(text)
+                .filter(name -> !name.volume().isEmpty() && !name.snapshot().isEmpty())
+                .orElseThrow(() ->
+                        new IllegalArgumentException(
+                                "'" + text + "' is not VOLUME@NAME, for example demo@monday"));
+    }
+
+    /** A snapshot by its name, or the newest of a volume. */
+    public SnapshotSource source(String name) {
+        Optional<SnapshotName> snapshot = SnapshotName.of(name);
+        String volume = snapshot.map(SnapshotName::volume).orElse(name);
+        VolumeView view = cluster.volume(volume);
+        List<ServerRow> servers =
+                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        SnapshotRow row =
+                snapshot.map(wanted -> taken(view, wanted))
+                        .or(() ->
+                                view.namedSnapshots().stream()
+                                        .filter(SnapshotRow::taken)
+                                        .reduce((_, last) -> last))
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.NOT_FOUND,
+                                        "volume '" + volume + "' has no snapshot"));
+        Predicate<VolumeView> same =
+                now -> now.namedSnapshots().stream().anyMatch(other -> other.id().equals(row.id()));
+        return new SnapshotSource(
+                view, row, export(view, servers, volume + "@" + row.name(), same));
+    }
+
+    /** Attaches to a volume where it is served, or else anywhere. */
+    BulkClient attach(String volume) {
+        VolumeView view = cluster.volume(volume);
+        List<ServerRow> servers =
+                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
+        BulkClient client = BulkClient.attach(export(view, servers, volume, same), List.of());
+        try {
+            // Only now: a loss is recorded by the takeover, which the attachment may have caused.
+            Query read = new Query.ReadVolume(view.volume().id());
+            if (cluster.ask(read, Answer.Volume.class).view().extents().stream()
+                    .anyMatch(ExtentRow::lossUntold)) {
+                client.writeThrough();
+            }
+            return client;
+        } catch (StorageException e) {
+            client.close();
+            throw e;
+        }
+    }
+
+    /** Whether any block of a volume is allocated and not known to be zeros. */
+    boolean hasData(String volume) {
+        VolumeView view = cluster.volume(volume);
+        List<ServerRow> servers =
+                cluster.ask(new Query.ListServers(), Answer.Servers.class).servers();
+        return SnapshotSource.hasData(export(view, servers, volume, _ -> true));
+    }
+
+    /** NBD knows only names, and what is deleted leaves its name to the next. */
+    private BulkExport export(
+            VolumeView view, List<ServerRow> servers, String name, Predicate<VolumeView> same) {
+        Query show = new Query.ShowVolume(view.volume().name());
+        Runnable confirm =
+                () -> {
+                    if (!same.test(
+                            Answers.retryWhileUnavailable(
+                                            () -> cluster.ask(show, Answer.Volume.class))
+                                    .view())) {
+                        throw new StorageException(
+                                ErrorCode.NOT_FOUND, "'" + name + "' was deleted meanwhile");
+                    }
+                };
+        return new BulkExport(
+                Addresses.of(view, servers), name, cluster.tls(), confirm, BulkExport.PATIENCE);
+    }
+
+    static SnapshotRow taken(VolumeView view, SnapshotName name) {
+        return view.namedSnapshots().stream()
+                .filter(row -> row.name().equals(name.snapshot()) && row.taken())
+                .findFirst()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND, "there is no snapshot '" + name + "'"));
+    }
+}

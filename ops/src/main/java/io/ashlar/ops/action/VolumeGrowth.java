@@ -1,0 +1,34 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.report.VolumeReport;
+
+/** Grows a volume and waits until its coordinator serves the new bytes. */
+public final class VolumeGrowth {
+
+    private final MetadataClient metadata;
+    private final String volume;
+
+    public VolumeGrowth(MetadataClient metadata, String volume) {
+        this.metadata = metadata;
+        this.volume = volume;
+    }
+
+    /**
+     * With {@code reconnect}, it then closes the clients' connections so that they see the new
+     * size.
+     */
+    public VolumeReport run(long sizeBytes, boolean reconnect) {
+        VolumeId id = Answers.volume(metadata.ask(new Query.ShowVolume(volume))).volume().id();
+        VolumeView grown = Answers.volume(metadata.submit(new Command.GrowVolume(id, sizeBytes)));
+        VolumeReport report = VolumeReport.of(CoordinatorRefresh.await(metadata, grown));
+        if (reconnect) {
+            new ClientReconnect(metadata, volume).run();
+        }
+        return report;
+    }
+}

@@ -1,0 +1,107 @@
+package io.ashlar.ops.action;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command.OverrideInSync;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query.ListServers;
+import io.ashlar.metadata.api.Query.ShowVolume;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.report.OverrideReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** An operator's override (P6): what it would lose, and having it done. */
+public final class VolumeOverride {
+
+    private final MetadataClient metadata;
+    private final String volume;
+    private final MirrorId chosen;
+
+    public VolumeOverride(MetadataClient metadata, String volume, long chosen) {
+        this.metadata = metadata;
+        this.volume = volume;
+        this.chosen = new MirrorId(chosen);
+    }
+
+    /** Only looks. */
+    public OverrideReport explain() {
+        VolumeView view = view();
+        return report(view, extent(view), false);
+    }
+
+    /** Has it done to the set as it is now; a set that changes meanwhile is refused. */
+    public OverrideReport accept(String operator, String reason) {
+        VolumeView view = view();
+        ExtentRow extent = extent(view);
+        OverrideReport report = report(view, extent, true);
+        Answers.expect(
+                metadata.submit(
+                        new OverrideInSync(
+                                extent.id(),
+                                extent.setVersion(),
+                                chosen,
+                                operator,
+                                reason,
+                                System.currentTimeMillis())),
+                Answer.Done.class);
+        return report;
+    }
+
+    private VolumeView view() {
+        return Answers.expect(metadata.ask(new ShowVolume(volume)), Answer.Volume.class).view();
+    }
+
+    private ExtentRow extent(VolumeView view) {
+        return view.extents().stream()
+                .filter(row -> row.mirrors().contains(chosen))
+                .findFirst()
+                .orElseThrow(() ->
+                        new StorageException(
+                                ErrorCode.NOT_FOUND,
+                                "volume '%s' has no mirror %s; 'ashlar volume show' lists them"
+                                        .formatted(volume, chosen)));
+    }
+
+    private OverrideReport report(VolumeView view, ExtentRow extent, boolean done) {
+        Map<DeviceId, DeviceRow> devices =
+                Answers.expect(metadata.ask(new ListServers()), Answer.Servers.class)
+                        .devices()
+                        .stream()
+                        .collect(Collectors.toMap(DeviceRow::id, Function.identity()));
+        boolean member = extent.current().contains(chosen);
+        List<OverrideReport.Mirror> mirrors = new ArrayList<>();
+        for (MirrorId mirror : extent.mirrors()) {
+            LocationRow at = Optional.ofNullable(view.locations().get(mirror)).orElseThrow();
+            ServerRow server = Optional.ofNullable(view.servers().get(at.server())).orElseThrow();
+            DeviceRow device = Optional.ofNullable(devices.get(at.device())).orElseThrow();
+            boolean inSync = extent.current().contains(mirror);
+            boolean healthy =
+                    server.state() == ServerState.ALIVE && device.state() == DeviceState.ONLINE;
+            mirrors.add(
+                    new OverrideReport.Mirror(
+                            mirror.value(),
+                            server.id().name(),
+                            server.state(),
+                            device.path(),
+                            device.state(),
+                            inSync,
+                            mirror.equals(chosen) || (member && inSync && healthy)));
+        }
+        return new OverrideReport(
+                volume, extent.id().value(), extent.index(), chosen.value(), done, mirrors);
+    }
+}

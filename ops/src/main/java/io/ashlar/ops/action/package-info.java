@@ -1,0 +1,15 @@
+/**
+ * The use cases: creating, cloning, growing, publishing and deleting volumes, and taking,
+ * comparing, reverting, backing up and restoring snapshots. The command line and the CSI driver
+ * both call them.
+ *
+ * <p>An action runs on its caller's thread and blocks until the change has taken effect. It returns
+ * a value or throws a {@code StorageException}, and passes progress and warnings to callbacks.
+ * Nothing here parses arguments, prints, prompts or chooses an output format.
+ */
+@Internal
+@NullMarked
+package io.ashlar.ops.action;
+
+import io.ashlar.common.api.Internal;
+import org.jspecify.annotations.NullMarked;

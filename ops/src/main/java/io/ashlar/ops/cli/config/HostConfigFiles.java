@@ -1,0 +1,116 @@
+package io.ashlar.ops.cli.config;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * What the daemons and the command line of one machine need to know of the cluster.
+ *
+ * @param address where the others reach this machine
+ * @param peers the machines with a metadata peer
+ * @param name of the server; needed where this machine is none of them
+ * @param devices directories for blocks; none for one beside the server's own files
+ * @param tls the directory of the certificates
+ */
+public record HostConfigFiles(
+        String address,
+        List<String> peers,
+        Optional<String> name,
+        List<Path> devices,
+        Optional<String> tls) {
+
+    private static final int METADATA_PORT = 10801;
+    private static final int PEER_PORT = 10808;
+    private static final int NBD_PORT = 10809;
+    private static final Path DATA = Path.of("/var/lib/ashlar");
+
+    /** Writes those that this machine needs; none that exists is changed. */
+    public List<Path> write(Path directory) {
+        Map<Path, List<String>> files = new LinkedHashMap<>();
+        int peerNumber = peers.indexOf(address) + 1;
+        if (peerNumber > 0) {
+            files.put(directory.resolve("metadata.conf"), metadata(peerNumber));
+        }
+        files.put(directory.resolve("server.conf"), server(peerNumber));
+        files.put(directory.resolve("ashlar.conf"), common());
+        for (Path file : files.keySet()) {
+            if (Files.exists(file)) {
+                throw new StorageException(
+                        ErrorCode.ALREADY_EXISTS,
+                        file + " exists: change it with an editor, or remove it first");
+            }
+        }
+        files.forEach(HostConfigFiles::write);
+        return List.copyOf(files.keySet());
+    }
+
+    private static void write(Path file, List<String> lines) {
+        try {
+            DurableFile.replace(file, String.join("\n", lines) + "\n");
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO, "cannot write " + file + ": " + Reason.of(e), e);
+        }
+    }
+
+    private List<String> metadata(int peerNumber) {
+        String group =
+                IntStream.rangeClosed(1, peers.size())
+                        .mapToObj(
+                                i -> "m" + i + "@" + new HostPort(peers.get(i - 1), METADATA_PORT))
+                        .collect(Collectors.joining(","));
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "# The metadata peer of this machine. All options: ashlar config example metadata");
+        lines.add("id = m" + peerNumber);
+        lines.add("peers = " + group);
+        lines.add("dir = " + DATA.resolve("metadata"));
+        tls.ifPresent(files -> lines.add("tls = " + files));
+        return lines;
+    }
+
+    private List<String> server(int peerNumber) {
+        String serverName =
+                name.or(() -> peerNumber > 0 ? Optional.of("s" + peerNumber) : Optional.empty())
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.INVALID,
+                                        address
+                                                + " is none of --peers: name its server by"
+                                                + " --name"));
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "# The storage server of this machine. All options: ashlar config example server");
+        lines.add("name = " + serverName);
+        lines.add("dir = " + DATA.resolve("server"));
+        devices.forEach(device -> lines.add("device = " + device));
+        lines.add("peer = " + new HostPort(address, PEER_PORT));
+        lines.add("nbd = " + new HostPort(address, NBD_PORT));
+        lines.addAll(common());
+        return lines;
+    }
+
+    private List<String> common() {
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "metadata = "
+                        + peers.stream()
+                                .map(host -> new HostPort(host, METADATA_PORT).toString())
+                                .collect(Collectors.joining(",")));
+        tls.ifPresent(files -> lines.add("tls = " + files));
+        return lines;
+    }
+}

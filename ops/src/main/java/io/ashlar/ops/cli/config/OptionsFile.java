@@ -1,0 +1,206 @@
+package io.ashlar.ops.cli.config;
+
+import io.ashlar.common.config.TextFile;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+
+/**
+ * Options of a command as lines of a file, {@code NAME = VALUE}, with the names that they have on
+ * the command line. What {@code #} begins is a comment. An option that may be given several times
+ * may have several lines.
+ */
+public record OptionsFile(TextFile file, List<Line> lines) {
+
+    private static final Pattern COMMENT = Pattern.compile("(^| )#.*");
+    private static final int MAX_EDIT_DISTANCE = 2;
+
+    /**
+     * An option.
+     *
+     * @param number of the line, from 1
+     * @param name without dashes, in small letters
+     * @param value without quotes around it
+     */
+    public record Line(int number, String name, String value) {
+
+        String argument() {
+            return "--" + name + "=" + value;
+        }
+    }
+
+    /**
+     * Reads a file.
+     *
+     * @throws StorageException {@code INVALID} naming the line that has another form
+     */
+    public static OptionsFile read(Path path) {
+        TextFile file = TextFile.read(path);
+        List<Line> lines = new ArrayList<>();
+        for (int i = 0; i < file.lines().size(); i++) {
+            String text = COMMENT.matcher(file.lines().get(i)).replaceFirst("").strip();
+            if (!text.isEmpty()) {
+                lines.add(line(file, i + 1, text));
+            }
+        }
+        return new OptionsFile(file, lines);
+    }
+
+    private static Line line(TextFile file, int number, String text) {
+        int equals = text.indexOf('=');
+        if (equals < 1) {
+            throw file.wrong(number, "is not 'NAME = VALUE': '" + text + "'");
+        }
+        String name = text.substring(0, equals).strip().replaceFirst("^-+", "");
+        String value = text.substring(equals + 1).strip();
+        if (value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")) {
+            value = value.substring(1, value.length() - 1);
+        }
+        return new Line(number, name.toLowerCase(Locale.ROOT).replace('_', '-'), value);
+    }
+
+    /** A command that there is. */
+    public static CommandSpec command(CommandLine root, String name) {
+        return Objects.requireNonNull(root.getSubcommands().get(name)).getCommandSpec();
+    }
+
+    /** The value of an option, if the file has it. */
+    public Optional<String> value(String name) {
+        return lines.stream().filter(line -> line.name.equals(name)).map(Line::value).findFirst();
+    }
+
+    /**
+     * What is wrong with the file as options of a command, one line of text for each mistake.
+     *
+     * @param root the whole command line, whose parsers tell
+     */
+    public List<String> mistakes(CommandLine root, String command) {
+        CommandSpec spec = command(root, command);
+        Map<String, Integer> seen = new HashMap<>();
+        List<String> mistakes = new ArrayList<>();
+        for (Line line : lines) {
+            Optional<OptionSpec> option = option(spec, line.name);
+            Optional<Integer> before = Optional.ofNullable(seen.put(line.name, line.number));
+            Optional<String> mistake =
+                    option.isEmpty()
+                            ? Optional.of(unknown(spec, line.name))
+                            : before.filter(_ -> !option.get().isMultiValue())
+                                    .map(first ->
+                                            "gives " + line.name + " again, after line " + first)
+                                    .or(() -> wrongValue(root, command, line));
+            mistake.ifPresent(
+                    why -> mistakes.add(String.valueOf(file.wrong(line.number, why).getMessage())));
+        }
+        return mistakes;
+    }
+
+    private static Optional<OptionSpec> option(CommandSpec spec, String name) {
+        return Optional.ofNullable(spec.findOption("--" + name)).filter(OptionsFile::allowedInFile);
+    }
+
+    /** Whether an option may stand in a file: not those that print something and end. */
+    public static boolean allowedInFile(OptionSpec option) {
+        return !option.usageHelp()
+                && !option.versionHelp()
+                && !option.longestName().equals(ConfigOption.NAME)
+                && !option.longestName().equals("--output");
+    }
+
+    private static String unknown(CommandSpec spec, String name) {
+        return "has '"
+                + name
+                + "', which is no option of "
+                + spec.qualifiedName()
+                + spec.options().stream()
+                        .filter(OptionsFile::allowedInFile)
+                        .map(option -> option.longestName().substring(2))
+                        .filter(known -> distance(known, name) <= MAX_EDIT_DISTANCE)
+                        .min(Comparator.comparingInt(known -> distance(known, name)))
+                        .map(known -> "; '" + known + "' is")
+                        .orElse("; see '" + spec.qualifiedName() + " --help'");
+    }
+
+    /** Single letters to add, leave out or change (Levenshtein). */
+    private static int distance(String from, String to) {
+        int[] row = new int[to.length() + 1];
+        Arrays.setAll(row, i -> i);
+        for (int i = 1; i <= from.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= to.length(); j++) {
+                int changed = diagonal + (from.charAt(i - 1) == to.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(changed, Math.min(row[j], row[j - 1]) + 1);
+            }
+        }
+        return row[to.length()];
+    }
+
+    private static Optional<String> wrongValue(CommandLine root, String command, Line line) {
+        try {
+            root.parseArgs(command, line.argument());
+            return Optional.empty();
+        } catch (MissingParameterException e) {
+            return Optional.empty(); // others are missing; this one was understood before that
+        } catch (ParameterException e) {
+            return Optional.of("has a wrong value: " + e.getMessage());
+        }
+    }
+
+    /**
+     * The arguments of a command with those of the file that it names by {@code --config}; what is
+     * given there wins.
+     *
+     * @throws StorageException {@code INVALID} naming the first mistake
+     */
+    public static String[] expand(CommandLine root, String... arguments) {
+        List<String> given = List.of(arguments);
+        int command = 0;
+        while (command < given.size() && !root.getSubcommands().containsKey(given.get(command))) {
+            command++;
+        }
+        Optional<Path> path = ConfigOption.in(given);
+        if (path.isEmpty() || command == given.size()) {
+            return arguments;
+        }
+        String name = given.get(command);
+        OptionsFile file = read(path.get());
+        file.mistakes(root, name).stream()
+                .findFirst()
+                .ifPresent(mistake -> {
+                    throw new StorageException(ErrorCode.INVALID, mistake);
+                });
+        CommandSpec spec = command(root, name);
+        List<String> all = new ArrayList<>(given.subList(0, command + 1));
+        for (Line line : file.lines) {
+            if (option(spec, line.name).stream().noneMatch(option -> isGiven(option, given))) {
+                all.add(line.argument());
+            }
+        }
+        all.addAll(given.subList(command + 1, given.size()));
+        return all.toArray(String[]::new);
+    }
+
+    private static boolean isGiven(OptionSpec option, List<String> arguments) {
+        return Arrays.stream(option.names())
+                .anyMatch(name ->
+                        arguments.stream()
+                                .anyMatch(
+                                        word -> word.equals(name) || word.startsWith(name + "=")));
+    }
+}

@@ -1,0 +1,135 @@
+package io.ashlar.ops.cli.image;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.SnapshotName;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.OverwriteGuard;
+import io.ashlar.ops.action.OverwritePolicy;
+import io.ashlar.ops.action.Progress;
+import io.ashlar.ops.attach.Addresses;
+import io.ashlar.ops.cli.session.ProgressLine;
+import io.ashlar.ops.report.TransferReport;
+import io.ashlar.ops.tool.Tool;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Copies images into and out of volumes: qemu-img reads and writes them, over NBD. */
+public final class ImageTransfer {
+
+    private static final Tool QEMU_IMG = new Tool("qemu-img", "qemu-utils").endingWithUs();
+
+    /** Requests under way at once. */
+    private static final String DEPTH = "16";
+
+    private final VolumeView view;
+    private final String uri;
+    private final Supplier<Progress> newProgress;
+
+    /**
+     * Of one volume.
+     *
+     * @param servers to choose from: the one that serves the volume, else any that is alive
+     * @param newProgress creates the progress display of each copy
+     */
+    public ImageTransfer(VolumeView view, List<ServerRow> servers, Supplier<Progress> newProgress) {
+        this.view = view;
+        this.uri = uri(view, servers);
+        this.newProgress = newProgress;
+    }
+
+    /**
+     * Where a client attaches the volume.
+     *
+     * @throws StorageException {@code UNAVAILABLE} if no server is alive
+     */
+    public static String uri(VolumeView view, List<ServerRow> servers) {
+        return "nbd://" + Addresses.of(view, servers).getFirst() + "/" + view.volume().name();
+    }
+
+    /**
+     * Writes an image to the volume, from its start; what the volume has beyond it stays.
+     *
+     * @param givenFormat the image's format; else it is looked for
+     */
+    public TransferReport importFrom(
+            Path file,
+            Optional<String> givenFormat,
+            OverwriteGuard guard,
+            OverwritePolicy options) {
+        DiskImage image = DiskImage.of(QEMU_IMG, file, givenFormat);
+        long capacity = view.volume().sizeBytes();
+        if (!image.fits(QEMU_IMG, capacity)) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "%s (%s) holds a disk of %s, volume '%s' has %s: create a larger volume"
+                            .formatted(
+                                    file,
+                                    image.format(),
+                                    new ByteSize(image.bytes()),
+                                    view.volume().name(),
+                                    new ByteSize(capacity)));
+        }
+        List<String> operands = new ArrayList<>(List.of("-n", "-O", "raw"));
+        operands.addAll(image.upTo(capacity));
+        operands.add(uri);
+        long bytes = Math.min(image.bytes(), capacity);
+        Optional<SnapshotName> saved =
+                guard.prepare("import", options, () -> image.check(QEMU_IMG));
+        long startNanos = System.nanoTime();
+        try {
+            copy(bytes, operands);
+        } catch (StorageException e) {
+            throw guard.partial(e, "imported", saved);
+        }
+        return report("imported", file, image.format(), bytes, startNanos, saved);
+    }
+
+    /** Writes the volume to an image; an earlier one stays until that is whole. */
+    public TransferReport exportTo(Path file, String format) {
+        long startNanos = System.nanoTime();
+        long bytes = view.volume().sizeBytes();
+        ImageReplacement.write(
+                DiskImage.located(file),
+                target -> copy(bytes, List.of("-f", "raw", "-O", format, uri, target.toString())));
+        return report("exported", file, format, bytes, startNanos, Optional.empty());
+    }
+
+    private void copy(long bytes, List<String> operands) {
+        List<String> arguments = new ArrayList<>();
+        arguments.addAll(List.of("convert", "-p", "-W", "-m", DEPTH));
+        arguments.addAll(operands);
+        Progress progress = newProgress.get();
+        try {
+            QEMU_IMG.run(
+                    line ->
+                            ProgressLine.fraction(line)
+                                    .ifPresent(done -> progress.show(done, bytes)),
+                    arguments.toArray(String[]::new));
+        } finally {
+            progress.end();
+        }
+    }
+
+    private TransferReport report(
+            String done,
+            Path file,
+            String format,
+            long bytes,
+            long startNanos,
+            Optional<SnapshotName> saved) {
+        return new TransferReport(
+                done,
+                view.volume().name(),
+                file.toString(),
+                format,
+                bytes,
+                (System.nanoTime() - startNanos) / 1e9,
+                saved.map(SnapshotName::toString));
+    }
+}

@@ -1,0 +1,150 @@
+package io.ashlar.ops.cli.image;
+
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.crypt.BlockCipher;
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
+import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.BadBlock;
+import io.ashlar.dataplane.store.log.DeviceInspector;
+import io.ashlar.metadata.model.Origin;
+import io.ashlar.ops.report.ExportReport;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds to an image the blocks that a clone inherits, from the devices that have its origins. */
+final class InheritedExport {
+
+    /** A mirror that has a snapshot. */
+    private record Source(DeviceInspector device, StoredMirror mirror, Cut cut) {}
+
+    private final List<DeviceInspector> devices;
+    private final List<BadBlock> bad = new ArrayList<>();
+    private final List<ExportReport.MissingOrigin> missing = new ArrayList<>();
+    private boolean unknown;
+    private boolean unverified;
+    private boolean behind;
+
+    /** The first device has the mirrors that are exported. */
+    InheritedExport(List<DeviceInspector> devices) {
+        this.devices = devices;
+    }
+
+    /** The parameters are those of {@link DeviceInspector#export}. */
+    void add(
+            StoredMirror clone,
+            FileChannel image,
+            long at,
+            long end,
+            BlockCipher cipher,
+            long firstBlock)
+            throws IOException {
+        BlockSet wanted = devices.getFirst().unwritten(clone.id());
+        MirrorLabel label = clone.label();
+        long snapshot = Long.MAX_VALUE; // the volume itself
+        while (!wanted.isEmpty()) {
+            if (label.lineage().isEmpty()) {
+                unknown = true;
+                return;
+            }
+            Optional<Origin> origin = label.lineage().get().originOf(snapshot);
+            if (origin.isEmpty()) {
+                return;
+            }
+            snapshot = origin.get().snapshot().value();
+            Lineage lineage = label.lineage().get();
+            int index = label.extentIndex();
+            if (lineage.knowsOriginCut() && index >= lineage.originExtents()) {
+                return; // the clone is larger than the snapshot
+            }
+            Optional<Source> source = source(origin.get(), label, lineage);
+            if (source.isEmpty()) {
+                missing.add(
+                        new ExportReport.MissingOrigin(
+                                index, origin.get().volume().value(), snapshot, wanted.size()));
+                return;
+            }
+            unverified |= !lineage.knowsOriginCut();
+            Source from = source.get();
+            behind |= MirrorExport.behind(from.mirror());
+            bad.addAll(
+                    from.device()
+                            .exportAsOf(
+                                    from.mirror().id(),
+                                    from.cut(),
+                                    wanted,
+                                    image,
+                                    at,
+                                    end,
+                                    cipher,
+                                    firstBlock));
+            label = from.mirror().label();
+        }
+    }
+
+    /**
+     * A mirror that left the in-sync set while the snapshot was being taken may have an abandoned
+     * attempt, with older content. If the label does not say which attempt counts, the latest is
+     * used.
+     */
+    private Optional<Source> source(Origin origin, MirrorLabel clone, Lineage lineage) {
+        List<Source> attempts = attempts(origin, clone);
+        Position at =
+                lineage.knowsOriginCut()
+                        ? lineage.originCut()
+                        : attempts.stream()
+                                .map(one -> one.cut().at())
+                                .max(Comparator.naturalOrder())
+                                .orElse(Position.START);
+        return attempts.stream()
+                .filter(one -> one.cut().at().equals(at) && one.mirror().stale().isEmpty())
+                .min(Comparator.comparing(one -> MirrorExport.behind(one.mirror())));
+    }
+
+    private List<Source> attempts(Origin origin, MirrorLabel clone) {
+        List<Source> all = new ArrayList<>();
+        for (DeviceInspector device : devices) {
+            for (StoredMirror mirror : device.stored()) {
+                MirrorLabel label = mirror.label();
+                if (label.cluster().equals(clone.cluster())
+                        && label.volume().equals(origin.volume())
+                        && label.extentIndex() == clone.extentIndex()) {
+                    mirror.cuts().stream()
+                            .filter(cut -> cut.snapshot().equals(origin.snapshot()))
+                            .forEach(cut -> all.add(new Source(device, mirror, cut)));
+                }
+            }
+        }
+        return all;
+    }
+
+    /** Inherited blocks that are damaged. */
+    List<BadBlock> bad() {
+        return bad;
+    }
+
+    List<ExportReport.MissingOrigin> missing() {
+        return missing;
+    }
+
+    /** Whether blocks were left as zeros on the word of a label that has no lineage. */
+    boolean unknown() {
+        return unknown;
+    }
+
+    /** Whether blocks came from a cut that may be an abandoned attempt at the snapshot. */
+    boolean unverified() {
+        return unverified;
+    }
+
+    /** Whether blocks came from a mirror that was not in sync. */
+    boolean behind() {
+        return behind;
+    }
+}

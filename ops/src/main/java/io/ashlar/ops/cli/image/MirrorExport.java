@@ -1,0 +1,224 @@
+package io.ashlar.ops.cli.image;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.SPARSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.crypt.BlockCipher;
+import io.ashlar.common.crypt.MasterKeys;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.store.MirrorLabel;
+import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.BadBlock;
+import io.ashlar.dataplane.store.log.DeviceInspector;
+import io.ashlar.dataplane.store.log.DeviceReport;
+import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.ops.report.ExportReport;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Takes mirrors off a device into one image file. */
+public final class MirrorExport {
+
+    /** Of extents, unless a volume was made with another. */
+    private static final ByteSize DEFAULT_EXTENT_SIZE = new ByteSize(VolumePolicy.DEFAULT_EXTENT);
+
+    private final DeviceInspector inspector;
+    private final InheritedExport inherited;
+    private final List<StoredMirror> mirrors;
+    private final Path image;
+    private final boolean add;
+    private final MasterKeys keys;
+
+    /**
+     * With {@code add} the image may exist already and keeps what is in it.
+     *
+     * @param devices the one to export from, then others that may have the origin of a clone
+     */
+    public MirrorExport(List<DeviceInspector> devices, Path image, boolean add, MasterKeys keys) {
+        this.inspector = devices.getFirst();
+        this.inherited = new InheritedExport(devices);
+        this.mirrors =
+                inspector.report().mirrors().stream()
+                        .map(DeviceReport.MirrorCount::mirror)
+                        .toList();
+        this.image = image;
+        this.add = add;
+        this.keys = keys;
+    }
+
+    public static StorageException neitherOrBoth() {
+        return new StorageException(
+                ErrorCode.INVALID, "name what to export: either --mirror ID or --volume NAME");
+    }
+
+    /** One mirror: the image is its extent. */
+    public ExportReport mirror(long id, Optional<ByteSize> extentSize) {
+        StoredMirror mirror =
+                mirrors.stream()
+                        .filter(m -> m.id().value() == id)
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new StorageException(
+                                        ErrorCode.NOT_FOUND,
+                                        "no mirror " + id + " on this device; " + present()));
+        long bytes = mirror.label().extentBlocks() << Blocks.SHIFT;
+        // What is encrypted depends on where it is in the volume.
+        long volumeOffset =
+                mirror.label().key().isPresent() ? part(mirror, extentSize).volumeOffset : 0;
+        return write(List.of(new Part(mirror, 0, volumeOffset)), bytes, List.of(), behind(mirror));
+    }
+
+    /** All of a volume that is here: the image is the volume, with gaps where extents are not. */
+    public ExportReport volume(String name, Optional<ByteSize> extentSize) {
+        List<StoredMirror> here =
+                mirrors.stream().filter(m -> m.label().volumeName().equals(name)).toList();
+        if (here.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.NOT_FOUND,
+                    "no mirror of a volume '" + name + "' on this device; " + present());
+        }
+        if (here.stream().map(m -> m.label().volume()).distinct().count() > 1) {
+            throw new StorageException(
+                    ErrorCode.CONFLICT,
+                    "two volumes on this device have had the name '"
+                            + name
+                            + "': export by --mirror; "
+                            + present());
+        }
+        // A volume may have grown: who was not there when its last epoch began does not know.
+        long volumeBytes =
+                here.stream().mapToLong(m -> m.label().volumeBytes()).max().orElseThrow();
+        boolean behind =
+                here.stream().anyMatch(m -> behind(m) || m.label().volumeBytes() < volumeBytes);
+        List<Part> parts = here.stream().map(m -> part(m, extentSize)).toList();
+        return write(
+                parts,
+                volumeBytes,
+                missing(here, volumeBytes, extentSize.orElse(DEFAULT_EXTENT_SIZE).bytes()),
+                behind);
+    }
+
+    private static Part part(StoredMirror mirror, Optional<ByteSize> extentSize) {
+        MirrorLabel label = mirror.label();
+        if (label.key().isPresent() && label.extentIndex() > 0 && extentSize.isEmpty()) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "how mirror %s is encrypted depends on where it is in its volume: name the volume's --extent-size (%s unless it was made with another)"
+                            .formatted(mirror.id(), DEFAULT_EXTENT_SIZE));
+        }
+        long extentBytes = extentSize.orElse(DEFAULT_EXTENT_SIZE).bytes();
+        long at = label.extentIndex() * extentBytes;
+        long expected = Math.min(extentBytes, label.volumeBytes() - at);
+        if (label.extentBlocks() != Blocks.covering(Math.max(0, expected))) {
+            throw new StorageException(
+                    ErrorCode.INVALID,
+                    "mirror "
+                            + mirror.id()
+                            + " is extent "
+                            + label.extentIndex()
+                            + " and has "
+                            + new ByteSize(label.extentBlocks() << Blocks.SHIFT)
+                            + ", which does not fit extents of "
+                            + new ByteSize(extentBytes)
+                            + ": name the volume's with --extent-size");
+        }
+        return new Part(mirror, at, at);
+    }
+
+    private static List<Integer> missing(
+            List<StoredMirror> here, long volumeBytes, long extentBytes) {
+        List<Integer> missing = new ArrayList<>();
+        for (int i = 0; i * extentBytes < volumeBytes; i++) {
+            int index = i;
+            if (here.stream().noneMatch(m -> m.label().extentIndex() == index)) {
+                missing.add(i);
+            }
+        }
+        return missing;
+    }
+
+    private String present() {
+        return "it has "
+                + mirrors.stream()
+                        .map(m ->
+                                m.id()
+                                        + " (extent "
+                                        + m.label().extentIndex()
+                                        + " of '"
+                                        + m.label().volumeName()
+                                        + "')")
+                        .toList();
+    }
+
+    /**
+     * A mirror that is to be exported.
+     *
+     * @param at which byte of the image it begins
+     * @param volumeOffset at which byte of the volume
+     */
+    private record Part(StoredMirror mirror, long at, long volumeOffset) {
+
+        BlockCipher cipher(MasterKeys keys) {
+            MirrorLabel label = mirror.label();
+            return label.key()
+                    .map(key -> keys.unwrap(key, "volume '" + label.volumeName() + "'").cipher())
+                    .orElse(BlockCipher.NONE);
+        }
+    }
+
+    private ExportReport write(
+            List<Part> parts, long bytes, List<Integer> missing, boolean behind) {
+        List<BadBlock> bad = new ArrayList<>();
+        List<BlockCipher> ciphers = parts.stream().map(part -> part.cipher(keys)).toList();
+        try (FileChannel out = FileChannel.open(image, add ? CREATE : CREATE_NEW, SPARSE, WRITE)) {
+            for (int i = 0; i < parts.size(); i++) {
+                Part part = parts.get(i);
+                long first = part.volumeOffset >>> Blocks.SHIFT;
+                bad.addAll(
+                        inspector.export(
+                                part.mirror.id(), out, part.at, bytes, ciphers.get(i), first));
+                inherited.add(part.mirror, out, part.at, bytes, ciphers.get(i), first);
+            }
+            out.force(true);
+            bad.addAll(inherited.bad());
+        } catch (FileAlreadyExistsException e) {
+            throw new StorageException(
+                    ErrorCode.ALREADY_EXISTS,
+                    "image "
+                            + image
+                            + " exists: name another file, or --add to put these extents into it",
+                    e);
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO, "image " + image + " cannot be written: " + Reason.of(e), e);
+        }
+        return new ExportReport(
+                image.toString(),
+                bytes,
+                parts.stream().map(part -> part.mirror.id().value()).toList(),
+                missing,
+                behind || inherited.behind(),
+                DeviceReports.of(bad),
+                inherited.missing(),
+                inherited.unknown(),
+                inherited.unverified());
+    }
+
+    /** Whether others may hold newer acknowledged writes, as far as this device knows. */
+    static boolean behind(StoredMirror mirror) {
+        return mirror.standing().suspect()
+                || !mirror.stale().isEmpty()
+                || !mirror.standing().roster().inSync().contains(mirror.id());
+    }
+}

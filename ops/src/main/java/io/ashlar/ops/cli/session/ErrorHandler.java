@@ -1,0 +1,62 @@
+package io.ashlar.ops.cli.session;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.io.PrintWriter;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** Turns what a command threw into one line and an exit code. */
+public final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
+
+    private static final Pattern JSON =
+            Pattern.compile("(^| )(-o[ =]?|--output[ =])json( |$)", Pattern.CASE_INSENSITIVE);
+
+    private final Session session;
+
+    public ErrorHandler(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public int handleExecutionException(Exception e, CommandLine command, ParseResult parsed) {
+        PrintWriter err = command.getErr();
+        if (!(e instanceof StorageException error)) {
+            err.println("ashlar: internal error, please report it with what follows");
+            e.printStackTrace(err);
+        } else if (session.format() == OutputFormat.JSON) {
+            err.println(Session.json(error));
+        } else {
+            err.println("ashlar: " + oneLine(error));
+        }
+        return CommandLine.ExitCode.SOFTWARE;
+    }
+
+    /** Messages that quote a library may have line breaks. */
+    private static String oneLine(StorageException error) {
+        return String.valueOf(error.getMessage()).replaceAll("\\s*\\R\\s*", " ");
+    }
+
+    @Override
+    public int handleParseException(ParameterException e, String[] args) {
+        CommandLine command = e.getCommandLine();
+        String message =
+                "%s; see '%s --help'"
+                        .formatted(e.getMessage(), command.getCommandSpec().qualifiedName());
+        command.getErr()
+                .println(
+                        wantsJson(args)
+                                ? Session.json(new StorageException(ErrorCode.INVALID, message))
+                                : "ashlar: " + message);
+        return CommandLine.ExitCode.USAGE;
+    }
+
+    /** The parser may have stopped before it came to that option. */
+    private boolean wantsJson(String... args) {
+        return session.format() == OutputFormat.JSON || JSON.matcher(String.join(" ", args)).find();
+    }
+}

@@ -1,0 +1,59 @@
+package io.ashlar.ops.cli.session;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.MetadataClient;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.raft.PeerSurvey;
+
+/**
+ * A client for people: each call ends when the group's peers show that no answer can come, and says
+ * what has become of a command.
+ */
+final class FailFastClient implements MetadataClient {
+
+    private final MetadataClient group;
+    private final PeerProbes peers;
+
+    /**
+     * Calls the group through another client, which it closes.
+     *
+     * @param peers what they say of themselves
+     */
+    FailFastClient(MetadataClient group, PeerSurvey peers) {
+        this.group = group;
+        this.peers = new PeerProbes(peers);
+    }
+
+    @Override
+    public Answer submit(Command command) {
+        PendingRequest<Answer> request = new PendingRequest<>(peers, () -> group.submit(command));
+        try {
+            return request.answerAllowingStartup();
+        } catch (StorageException e) {
+            if (e.code() != ErrorCode.UNAVAILABLE) {
+                throw e;
+            }
+            throw new StorageException(
+                    e.code(),
+                    e.getMessage()
+                            + (request.mayHaveArrived()
+                                    ? "; it may still do what was asked when it answers again, so"
+                                            + " look before you repeat it"
+                                    : "; nothing was changed"),
+                    e);
+        }
+    }
+
+    @Override
+    public Answer ask(Query query) {
+        return new PendingRequest<>(peers, () -> group.ask(query)).answer();
+    }
+
+    @Override
+    public void close() {
+        group.close();
+    }
+}

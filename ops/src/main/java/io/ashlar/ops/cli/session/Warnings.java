@@ -1,0 +1,40 @@
+package io.ashlar.ops.cli.session;
+
+import java.io.PrintWriter;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Prints each of a command's warnings once, to standard error. With JSON output they wait until the
+ * command has succeeded, because programs parse the standard error of a failure. Thread-safe.
+ */
+public final class Warnings implements Consumer<String> {
+    private final Session session;
+    private final PrintWriter err;
+    private final Set<String> seen = new LinkedHashSet<>();
+
+    public Warnings(Session session, PrintWriter err) {
+        this.session = session;
+        this.err = err;
+    }
+
+    @Override
+    public synchronized void accept(String warning) {
+        if (seen.add(warning) && session.format() == OutputFormat.TEXT) {
+            print(warning);
+        }
+    }
+
+    public synchronized void succeeded() {
+        if (session.format() != OutputFormat.TEXT) {
+            seen.forEach(this::print);
+        }
+        seen.clear();
+    }
+
+    private void print(String warning) {
+        err.println("ashlar: warning: " + warning);
+        err.flush();
+    }
+}

@@ -1,0 +1,142 @@
+package io.ashlar.ops.cli.image;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.ops.tool.Tool;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With Debian's qemu-img. */
+class DiskImageTest {
+
+    private static final long MIB = 1 << 20;
+    private static final Tool QEMU_IMG = new Tool("qemu-img", "qemu-utils");
+
+    @TempDir private Path directory;
+
+    @BeforeEach
+    void needsTheTool() {
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/bin/qemu-img"))
+                        || "true".equals(System.getenv("CI")),
+                "install the package qemu-utils");
+    }
+
+    private Path made(String name, String... options) {
+        Path file = directory.resolve(name);
+        String[] all = new String[options.length + 3];
+        all[0] = "create";
+        System.arraycopy(options, 0, all, 1, options.length);
+        all[all.length - 2] = file.toString();
+        all[all.length - 1] = "4M";
+        QEMU_IMG.run(_ -> {}, all);
+        return file;
+    }
+
+    private static DiskImage look(Path file) {
+        return DiskImage.of(QEMU_IMG, file, Optional.empty());
+    }
+
+    private static String refusal(Path file) {
+        return String.valueOf(assertThrows(StorageException.class, () -> look(file)).getMessage());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "qcow2, compat=1.1",
+        "qcow2, compat=0.10",
+        "vmdk, subformat=monolithicSparse",
+        "vmdk, subformat=monolithicFlat",
+        "vmdk, subformat=streamOptimized",
+        "vhdx, subformat=dynamic",
+        "vdi, static=off",
+        "vpc, 'subformat=dynamic,force_size=on'",
+        "vpc, 'subformat=fixed,force_size=on'"
+    })
+    void detectsTheFormatRegardlessOfTheFileName(String format, String option) {
+        Path file = made("image.img", "-f", format, "-o", option);
+        assertEquals(new DiskImage(file, format, 4 * MIB), look(file));
+    }
+
+    @Test
+    void isRawIfNothingElseFitsAndOfAnyLength() throws IOException {
+        Path file = directory.resolve("odd:name");
+        Files.write(file, new byte[1_000_001]);
+        assertEquals("raw", look(file).format());
+        assertEquals(1_000_448, look(file).bytes());
+    }
+
+    @Test
+    void aGivenFormatOverridesDetection() {
+        Path file = made("a.qcow2", "-f", "qcow2");
+        assertEquals("raw", DiskImage.of(QEMU_IMG, file, Optional.of("raw")).format());
+    }
+
+    /** Else a guest could write such a start to its disk, and have a file of the host read. */
+    @Test
+    void refusesBackingFilesUnlessTheFormatIsGiven() {
+        Path secret = made("secret", "-f", "raw");
+        Path file = made("a.img", "-f", "qcow2", "-b", secret.toString(), "-F", "raw");
+        String why = refusal(file);
+        assertTrue(why.contains(secret.toString()) && why.contains("--format qcow2"), why);
+        assertEquals("qcow2", DiskImage.of(QEMU_IMG, file, Optional.of("qcow2")).format());
+    }
+
+    @Test
+    void refusesCompressedFiles() throws IOException {
+        Path file = directory.resolve("disk.img");
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write(new byte[4096]);
+        }
+        assertTrue(refusal(file).contains("packed with gzip"), refusal(file));
+    }
+
+    @Test
+    void namesTheFileThatIsNotThere() {
+        assertTrue(refusal(directory.resolve("none")).contains("there is no file"));
+    }
+
+    /** As exported from a volume of 4 MiB, which a whole number of cylinders is not. */
+    @Test
+    void aVhdFitsWhereItsLastCylinderIsNotFull() {
+        Path disk = made("disk, raw", "-f", "raw");
+        Path file = directory.resolve("disk, 1.vhd");
+        QEMU_IMG.run(_ -> {}, "convert", "-O", "vpc", disk.toString(), file.toString());
+        DiskImage image = look(file);
+        assertTrue(image.bytes() > 4 * MIB, image::toString);
+        assertTrue(image.fits(QEMU_IMG, 4 * MIB));
+        List<String> back = new ArrayList<>(List.of("convert", "-O", "raw"));
+        back.addAll(image.upTo(4 * MIB));
+        back.add(directory.resolve("back").toString());
+        QEMU_IMG.run(_ -> {}, back.toArray(String[]::new));
+        assertEquals(4 * MIB, look(directory.resolve("back")).bytes());
+
+        Path full = directory.resolve("full.vhd");
+        QEMU_IMG.run(_ -> {}, "create", "-f", "vpc", full.toString(), "4M");
+        write(full, 4 * MIB);
+        assertFalse(look(full).fits(QEMU_IMG, 4 * MIB));
+        assertFalse(look(made("large", "-f", "qcow2")).fits(QEMU_IMG, 4 * MIB - 512));
+    }
+
+    /** One sector, of a disk in a VHD. */
+    private static void write(Path file, long at) {
+        new Tool("qemu-io", "qemu-utils")
+                .run(_ -> {}, "-f", "vpc", "-c", "write -P 7 " + at + " 512", file.toString());
+    }
+}

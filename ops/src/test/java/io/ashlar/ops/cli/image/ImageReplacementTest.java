@@ -1,0 +1,82 @@
+package io.ashlar.ops.cli.image;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Exporting over an earlier image. */
+class ImageReplacementTest {
+
+    @TempDir private Path directory;
+    private Path image = Path.of("");
+
+    @BeforeEach
+    void anEarlierImage() throws IOException {
+        image = Files.writeString(directory.resolve("disk.img"), "earlier");
+        Files.setPosixFilePermissions(image, PosixFilePermissions.fromString("rw-rw----"));
+    }
+
+    private static void put(Path file, String text) {
+        try {
+            Files.writeString(file, text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.sorted().toList();
+        }
+    }
+
+    @Test
+    void keepsTheOldImageUntilTheNewOneIsComplete() throws IOException {
+        StorageException full = new StorageException(ErrorCode.NO_SPACE, "the disk is full");
+        assertThrows(
+                StorageException.class,
+                () ->
+                        ImageReplacement.write(
+                                image,
+                                file -> {
+                                    put(file, "ne");
+                                    throw full;
+                                }));
+        assertEquals("earlier", Files.readString(image));
+        assertEquals(List.of(image), files());
+
+        ImageReplacement.write(image, file -> put(file, "new"));
+        assertEquals("new", Files.readString(image));
+        assertEquals(List.of(image), files());
+        assertEquals(
+                "rw-rw----", PosixFilePermissions.toString(Files.getPosixFilePermissions(image)));
+    }
+
+    @Test
+    void preservesASymbolicLink() throws IOException {
+        Path link = Files.createSymbolicLink(directory.resolve("latest"), image);
+        ImageReplacement.write(link, file -> put(file, "new"));
+        assertEquals("new", Files.readString(image));
+        assertEquals(image, Files.readSymbolicLink(link));
+    }
+
+    /** Devices, and what qemu-img reaches without a file. */
+    @Test
+    void writesOtherTargetsInPlace() {
+        for (Path place : List.of(Path.of("/dev/null"), Path.of("rbd:pool/image"))) {
+            ImageReplacement.write(place, file -> assertEquals(place, file));
+        }
+    }
+}
