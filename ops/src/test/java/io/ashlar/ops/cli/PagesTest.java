@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** What the repository's pages name is there: pages and headings, commands, options, classes. */
+/** Checks that the links, commands, options, files and classes named in the pages exist. */
 class PagesTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -30,12 +30,12 @@ class PagesTest {
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
-    /** A block of code, or a span of it in a line. */
+    /** A fenced code block or an inline code span. */
     private static final Pattern CODE = Pattern.compile("(?s)```\\w*\n(.*?)```|`([^`]+)`");
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w*\n(.*?)```");
 
-    /** Whatever it is called by, alone on a line. */
+    /** A line that runs {@code ashlar}, under any path. */
     private static final Pattern COMMAND = Pattern.compile("^\\s*(?:[\\w/]*/)?ashlar (.*)");
 
     private static final Pattern ASHLAR = Pattern.compile("(?:^|[\\s/=(])ashlar( .*)");
@@ -44,7 +44,7 @@ class PagesTest {
             Pattern.compile("(?<!\\S)((?:ops|dataplane|metadata|common|\\.ci)/[\\w./-]+)");
     private static final Pattern CLASS = Pattern.compile("([A-Z][a-z]+[A-Z]\\w*)(?:[.#]\\w+)?");
 
-    /** In comments: the name of a page, and one of its headings. */
+    /** A comment's reference to a page and one of its headings. */
     private static final Pattern REFERENCE = Pattern.compile("([\\w-]+)\\.md, \"([^\"]+)\"");
 
     private final Map<Path, String> pages = new TreeMap<>();
@@ -91,7 +91,7 @@ class PagesTest {
         }
     }
 
-    /** As forges make them of headings. */
+    /** The anchors that GitHub and similar sites generate for a page's headings. */
     private static Set<String> anchors(String text) {
         return groups(HEADING, text).stream()
                 .map(heading ->
@@ -102,7 +102,7 @@ class PagesTest {
     }
 
     @Test
-    void commentsNameHeadingsThatAreThere() throws IOException {
+    void headingsCitedInCommentsExist() throws IOException {
         Map<String, Set<String>> headings = new TreeMap<>();
         pages.forEach((page, text) ->
                 headings.computeIfAbsent(
@@ -121,7 +121,7 @@ class PagesTest {
     }
 
     @Test
-    void commandsAndTheirOptionsAreThere() {
+    void commandsAndTheirOptionsExist() {
         CommandLine ashlar = OptionsPage.ashlar();
         eachLineOfCode((page, line) -> {
             for (String words : groups(ASHLAR, line)) {
@@ -154,9 +154,9 @@ class PagesTest {
         }
     }
 
-    /** In a block they are whole: the parser finds nothing wrong or missing. */
+    /** Commands in code blocks are complete, so the real parser must accept them. */
     @Test
-    void commandsInBlocksAreUnderstood() {
+    void commandsInBlocksParse() {
         List<String> understood = new ArrayList<>();
         pages.forEach((page, text) ->
                 groups(BLOCK, text).stream()
@@ -174,7 +174,7 @@ class PagesTest {
         assertTrue(understood.size() > 10, understood::toString);
     }
 
-    /** With an address where the reader has to put one, and without the dots for what he has. */
+    /** Splits a command line, replaces address placeholders and drops ellipses. */
     private static String[] arguments(String words) {
         return Pattern.compile("\\s+")
                 .splitAsStream(words.strip())
@@ -183,9 +183,9 @@ class PagesTest {
                 .toArray(String[]::new);
     }
 
-    /** Options that are named alone are those of some command, or of a program in {@code ops}. */
+    /** An option named without a command must belong to a command or a script in {@code ops}. */
     @Test
-    void optionsThatAreNamedAloneAreThere() throws IOException {
+    void optionsNamedWithoutACommandExist() throws IOException {
         StringBuilder known = new StringBuilder(OptionsPage.text());
         try (Stream<Path> programs = Files.walk(ROOT.resolve("ops"), 2)) {
             for (Path program : programs.filter(Files::isExecutable).toList()) {
@@ -207,7 +207,7 @@ class PagesTest {
     }
 
     @Test
-    void filesAndClassesAreThere() throws IOException {
+    void filesAndClassesExist() throws IOException {
         Set<String> classes = new HashSet<>();
         Pattern type = Pattern.compile("\\b(?:class|record|interface|enum|message) (\\w+)");
         for (String ending : List.of(".java", ".proto")) {
@@ -250,7 +250,7 @@ class PagesTest {
         return pattern.matcher(text).results().map((MatchResult r) -> r.group(1)).toList();
     }
 
-    /** Of the repository, built ones left out. */
+    /** The repository's files with this suffix, excluding build output. */
     private static List<Path> files(String ending) throws IOException {
         try (Stream<Path> all = Files.walk(ROOT)) {
             return all.filter(file -> file.toString().endsWith(ending))

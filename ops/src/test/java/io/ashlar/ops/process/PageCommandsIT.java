@@ -26,20 +26,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The blocks of commands in the pages do what the pages say, typed as they stand there. Those of
- * the install page are in {@link PackageIT}, those for guests in {@link GuestIT}.
+ * Runs command blocks from the manual as they are written. {@link PackageIT} runs those of the
+ * install page, {@link GuestIT} those of the clients page, and {@link TutorialIT} the tutorial.
  */
 @Tag("long")
 class PageCommandsIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final Pattern BLOCK = Pattern.compile("(?s)```\\n(.*?)```");
+    private static final Pattern BLOCK = Pattern.compile("(?s)```\\w*\\n(.*?)```");
 
     @TempDir Path scratch;
 
-    /** The block with these words in it, with what the reader puts there himself. */
-    private static String block(String page, String words, Map<String, String> own)
+    /** Returns the page's first block that contains {@code words}, with placeholders replaced. */
+    private static String block(String page, String words, Map<String, String> values)
             throws IOException {
         String text =
                 BLOCK.matcher(Files.readString(ROOT.resolve("ops/docs").resolve(page)))
@@ -48,14 +48,14 @@ class PageCommandsIT {
                         .filter(block -> block.contains(words))
                         .findFirst()
                         .orElseThrow();
-        for (Map.Entry<String, String> word : own.entrySet()) {
+        for (Map.Entry<String, String> word : values.entrySet()) {
             assertTrue(text.contains(word.getKey()), text);
             text = text.replace(word.getKey(), word.getValue());
         }
         return text;
     }
 
-    private String type(Path where, String metadata, String commands) {
+    private String run(Path where, String metadata, String commands) {
         return Program.run(
                 LIMIT,
                 "env",
@@ -76,30 +76,30 @@ class PageCommandsIT {
         for (String volume : List.of("data", "log")) {
             cluster.ashlar("volume", "create", volume, "--size", "16MiB");
         }
-        String listed = type(scratch, metadata, block("operate.md", "snapshot create", Map.of()));
+        String listed = run(scratch, metadata, block("snapshots.md", "snapshot create", Map.of()));
         assertTrue(listed.contains("log@monday"), listed);
-        type(scratch, metadata, block("operate.md", "volume export", Map.of("NAME", "data")));
+        run(scratch, metadata, block("volumes.md", "volume export", Map.of("NAME", "data")));
         assertTrue(Files.size(scratch.resolve("backup.qcow2")) > 0);
-        type(scratch, metadata, "ashlar snapshot delete log@monday");
+        run(scratch, metadata, "ashlar snapshot delete log@monday");
     }
 
     @Test
     @ExtendWith(OnSharedCluster.class)
-    void whatWillNotReturnIsRemoved(LocalCluster cluster) throws IOException {
+    void lostServersAndDevicesAreRemoved(LocalCluster cluster) throws IOException {
         String metadata = cluster.env().get("metadata").asText();
         try (MetadataClient group = RaftMetadataClient.connect(metadata)) {
             register(group, 1, "/disk-1");
             register(group, 1, "/disk-2"); // the first one was replaced
             register(group, 3, "/disk-1");
             Await.until(
-                    "nobody hears of them",
+                    "their sessions expire",
                     LIMIT,
                     () -> servers(group),
                     all ->
                             all.stream().filter(row -> row.state() == ServerState.EXPIRED).count()
                                     == 2);
-            type(scratch, metadata, block("operate.md", "server remove", Map.of()));
-            type(scratch, metadata, "ashlar server remove s1");
+            run(scratch, metadata, block("operate.md", "server remove", Map.of()));
+            run(scratch, metadata, "ashlar server remove s1");
             assertTrue(
                     servers(group).stream().noneMatch(row -> row.id().name().matches("s\\d")),
                     () -> servers(group).toString());
@@ -135,12 +135,12 @@ class PageCommandsIT {
         Path image = scratch.resolve("disk.img");
         Files.write(image, new byte[1 << 20]);
         String directory = scratch.resolve("c").toString();
-        Map<String, String> own = Map.of("/tmp/c", directory, "disk.img", image.toString());
-        String commands = block("internals/testing.md", "local-cluster start", own);
+        Map<String, String> values = Map.of("/tmp/c", directory, "disk.img", image.toString());
+        String commands = block("internals/testing.md", "local-cluster start", values);
         try {
-            type(ROOT, "", commands);
+            run(ROOT, "", commands);
         } finally {
-            type(ROOT, "", "ops/local-cluster stop --dir " + directory);
+            run(ROOT, "", "ops/local-cluster stop --dir " + directory);
         }
     }
 }

@@ -1,0 +1,134 @@
+package io.ashlar.ops.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of tutorial.md and compares their output with the page.
+ *
+ * <p>Every complete run writes the page to {@code target/tutorial.md}, with the actual output
+ * wherever it differed. Copy that file over the page after changing a message.
+ */
+@Tag("long")
+class TutorialIT {
+
+    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final String DIRECTORY_IN_PAGE = "/tmp/tutorial";
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /** How long a query is repeated until it prints what the page shows. */
+    private static final Duration POLL_TIMEOUT =
+            Duration.ofSeconds(Long.getLong("ashlar.tutorial.poll", 60));
+
+    /** A command after its prompt, and its output up to the next prompt or the end of the block. */
+    private static final Pattern STEP = Pattern.compile("(?ms)^\\$ ([^\n]*)\n(.*?)(?=^\\$ |^```)");
+
+    /** Read-only commands whose output lags behind the previous step. */
+    private static final Pattern QUERY =
+            Pattern.compile("ashlar (status|explain|events|volume list).*|grep .*");
+
+    /** Everything that differs between two correct runs. */
+    private static final Pattern VARIABLE =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}", // ids
+                            "(?<=127\\.0\\.0\\.1:)\\d+", // ports
+                            "\\d{4}-\\d\\d-\\d\\d[ T][\\d:.]+Z?|\\d{8}-\\d{6}", // times
+                            "(?<=for )\\d+ s\\b|\\b\\d+s\\b", // ages
+                            "(?<=1 ops; ).*", // qemu-io's duration and rate
+                            "(?<=leader metadata-)\\d|(?<=metadata-\\d )(leader|follower)",
+                            "(?<=applied index )\\d+",
+                            "\\d+(?= +(healthy|degraded \\d/\\d))")); // epochs
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    /** The page's {@code export} commands so far: each command runs in a new shell. */
+    private final StringBuilder exports = new StringBuilder();
+
+    @Test
+    void commandsPrintWhatThePageShows() throws IOException {
+        Program.require("qemu-io", "qemu-utils");
+        Program.require("jq", "jq");
+        String page = Files.readString(Path.of("docs", "tutorial.md"));
+        List<MatchResult> steps = STEP.matcher(page).results().toList();
+        assertTrue(steps.size() > 15, "the page has only " + steps.size() + " commands");
+
+        List<String> differences = new ArrayList<>();
+        StringBuilder updated = new StringBuilder();
+        try {
+            Matcher step = STEP.matcher(page);
+            while (step.find()) {
+                String command = step.group(1);
+                String output = step.group(2);
+                String actual = runUntilItPrints(command, output);
+                if (!same(output, actual)) {
+                    differences.add(
+                            "%n$ %s%n%sbut it printed%n%s".formatted(command, output, actual));
+                    output = actual;
+                }
+                step.appendReplacement(
+                        updated, Matcher.quoteReplacement("$ " + command + "\n" + output));
+            }
+            step.appendTail(updated);
+        } finally {
+            run("ops/local-cluster stop --dir " + DIRECTORY_IN_PAGE + " || true");
+        }
+        Files.writeString(Path.of("target", "tutorial.md"), updated);
+        assertEquals(
+                List.of(), differences, "if intended: cp ops/target/tutorial.md ops/docs/");
+    }
+
+    /** Runs a command once, or a query until it prints the expected text or the timeout expires. */
+    private String runUntilItPrints(String command, String expected) {
+        if (command.startsWith("export ")) {
+            exports.append(command).append('\n');
+            return run("");
+        }
+        if (!QUERY.matcher(command).matches()) {
+            return run(command);
+        }
+        long deadline = System.nanoTime() + POLL_TIMEOUT.toNanos();
+        while (true) {
+            // grep exits with 1 until the line is logged.
+            String actual = run(command.startsWith("grep ") ? command + " || true" : command);
+            if (same(expected, actual) || System.nanoTime() - deadline > 0) {
+                return actual;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** Returns the standard output and error of a command, which must exit with 0. */
+    private String run(String command) {
+        String script = (exports + command).replace(DIRECTORY_IN_PAGE, directory.toString());
+        return Program.run(COMMAND_TIMEOUT, "env", "-C", ROOT.toString(), "bash", "-ec", script)
+                .replace(directory.toString(), DIRECTORY_IN_PAGE);
+    }
+
+    private static boolean same(String expected, String actual) {
+        return masked(expected).equals(masked(actual));
+    }
+
+    /** Replaces the variable parts, and the column padding that depends on their width. */
+    private static String masked(String output) {
+        return VARIABLE.matcher(output).replaceAll("*").replaceAll(" +", " ");
+    }
+}
