@@ -29,9 +29,9 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         try {
             own.checkValidity();
         } catch (CertificateExpiredException e) {
-            throw wrong(certificate + " expired at " + own.getNotAfter().toInstant(), e);
+            throw invalid(certificate + " expired at " + own.getNotAfter().toInstant(), e);
         } catch (CertificateNotYetValidException e) {
-            throw wrong(
+            throw invalid(
                     certificate
                             + " is valid from "
                             + own.getNotBefore().toInstant()
@@ -47,7 +47,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
                             + " ec_paramgen_curve:P-256'");
         }
         PrivateKey secret = PemFile.read(key).key(own.getPublicKey());
-        if (!fit(secret, own.getPublicKey())) {
+        if (!matches(secret, own.getPublicKey())) {
             throw new StorageException(
                     ErrorCode.INVALID, key + " is not the key of the certificate " + certificate);
         }
@@ -55,7 +55,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Whoever renews a certificate writes two files, one after the other. */
-    private static boolean fit(PrivateKey secret, PublicKey publicKey) {
+    private static boolean matches(PrivateKey secret, PublicKey publicKey) {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";
@@ -75,7 +75,7 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    private static StorageException wrong(String why, Exception cause) {
+    private static StorageException invalid(String why, Exception cause) {
         return new StorageException(ErrorCode.INVALID, why, cause);
     }
 

@@ -61,7 +61,7 @@ record PemFile(Path path, List<Block> blocks) {
             }
         }
         if (certificates.isEmpty()) {
-            throw wrong("has no certificate: it should hold '-----BEGIN CERTIFICATE-----'");
+            throw invalid("has no certificate: it should hold '-----BEGIN CERTIFICATE-----'");
         }
         return certificates;
     }
@@ -72,7 +72,7 @@ record PemFile(Path path, List<Block> blocks) {
                     CertificateFactory.getInstance("X.509")
                             .generateCertificate(new ByteArrayInputStream(bytes));
         } catch (CertificateException e) {
-            throw wrong("has a certificate that cannot be read: " + e.getMessage());
+            throw invalid("has a certificate that cannot be read: " + e.getMessage());
         }
     }
 
@@ -80,7 +80,7 @@ record PemFile(Path path, List<Block> blocks) {
     PrivateKey key(PublicKey publicKey) {
         for (Block block : blocks) {
             if (block.label.equals("ENCRYPTED PRIVATE KEY") || block.body.contains("ENCRYPTED")) {
-                throw wrong(
+                throw invalid(
                         "is encrypted, and a daemon has nobody to ask: 'openssl pkey -in "
                                 + path
                                 + "' prints the plain key");
@@ -89,7 +89,7 @@ record PemFile(Path path, List<Block> blocks) {
                 return key(block, publicKey);
             }
         }
-        throw wrong("has no key: it should hold '-----BEGIN PRIVATE KEY-----'");
+        throw invalid("has no key: it should hold '-----BEGIN PRIVATE KEY-----'");
     }
 
     private PrivateKey key(Block block, PublicKey publicKey) {
@@ -102,7 +102,7 @@ record PemFile(Path path, List<Block> blocks) {
                                             ? bytes
                                             : wrapped(bytes, publicKey.getEncoded())));
         } catch (GeneralSecurityException e) {
-            throw wrong(
+            throw invalid(
                     "does not belong to the certificate beside it, whose key is of the kind "
                             + publicKey.getAlgorithm());
         }
@@ -160,11 +160,11 @@ record PemFile(Path path, List<Block> blocks) {
         try {
             return Base64.getMimeDecoder().decode(block.body);
         } catch (IllegalArgumentException e) {
-            throw wrong("has a damaged " + block.label + ": " + e.getMessage());
+            throw invalid("has a damaged " + block.label + ": " + e.getMessage());
         }
     }
 
-    private StorageException wrong(String why) {
+    private StorageException invalid(String why) {
         return new StorageException(ErrorCode.INVALID, path + " " + why);
     }
 }

@@ -33,7 +33,7 @@ import java.util.regex.Pattern;
  */
 public record TextFile(Path path, List<String> lines) {
 
-    private static final int LONGEST = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
     private static final int HEAD = 4;
 
     private static final Pattern LINE_END = Pattern.compile("\\R");
@@ -81,10 +81,10 @@ public record TextFile(Path path, List<String> lines) {
 
     private static byte[] bytes(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
-            byte[] bytes = in.readNBytes(LONGEST + 1);
-            if (bytes.length > LONGEST) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
                 throw new StorageException(
-                        ErrorCode.INVALID, path + " is longer than " + new ByteSize(LONGEST));
+                        ErrorCode.INVALID, path + " is longer than " + new ByteSize(MAX_BYTES));
             }
             return bytes;
         } catch (NoSuchFileException e) {

@@ -25,18 +25,18 @@ import javax.net.ssl.X509ExtendedTrustManager;
 public final class TlsFiles implements Reloadable {
 
     private final Path directory;
-    private final LatestKey key;
-    private final LatestAuthority authority;
-    private final Optional<LatestAuthority> clientAuthority;
+    private final ReloadableKeyManager key;
+    private final ReloadableTrustManager authority;
+    private final Optional<ReloadableTrustManager> clientAuthority;
     private final AtomicInteger readings = new AtomicInteger();
 
     private TlsFiles(Path directory) {
         this.directory = directory;
-        key = new LatestKey(key());
-        authority = new LatestAuthority(authority("ca.pem"));
+        key = new ReloadableKeyManager(key());
+        authority = new ReloadableTrustManager(authority("ca.pem"));
         clientAuthority =
                 clientsHaveCertificates()
-                        ? Optional.of(new LatestAuthority(authority("client-ca.pem")))
+                        ? Optional.of(new ReloadableTrustManager(authority("client-ca.pem")))
                         : Optional.empty();
     }
 
@@ -79,7 +79,7 @@ public final class TlsFiles implements Reloadable {
     }
 
     private X509ExtendedTrustManager authority(String name) {
-        return LatestAuthority.of(PemFile.read(directory.resolve(name)));
+        return ReloadableTrustManager.of(PemFile.read(directory.resolve(name)));
     }
 
     /** How often they were read again: what was proved before that may no longer count. */

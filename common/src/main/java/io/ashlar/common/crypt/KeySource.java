@@ -22,30 +22,30 @@ import java.util.concurrent.TimeoutException;
  */
 final class KeySource {
 
-    private static final int MOST_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
 
     private KeySource() {}
 
     /**
      * Reads the file, or runs it if it begins with {@code #!}.
      *
-     * @param patience with a script
+     * @param timeout with a script
      * @throws StorageException {@code INVALID} naming the file
      */
-    static TextFile read(Path path, Duration patience) {
+    static TextFile read(Path path, Duration timeout) {
         TextFile file = TextFile.read(path);
         Set<PosixFilePermission> allowed = permissions(path);
         if (!file.lines().getFirst().startsWith("#!")) {
             if (allowed.contains(PosixFilePermission.OTHERS_READ)) {
-                throw wrong(path, "can be read by everybody: 'chmod 600 " + path + "'");
+                throw invalid(path, "can be read by everybody: 'chmod 600 " + path + "'");
             }
             return file;
         }
         if (allowed.contains(PosixFilePermission.OTHERS_WRITE) || !Files.isExecutable(path)) {
-            throw wrong(
+            throw invalid(
                     path, "cannot be run, or everybody can change it: 'chmod 750 " + path + "'");
         }
-        return TextFile.of(path, run(path, patience));
+        return TextFile.of(path, run(path, timeout));
     }
 
     private static Set<PosixFilePermission> permissions(Path path) {
@@ -54,25 +54,25 @@ final class KeySource {
         } catch (UnsupportedOperationException e) {
             return Set.of(); // a file system without such permissions
         } catch (IOException e) {
-            throw wrong(path, "cannot be read: " + Reason.of(e), e);
+            throw invalid(path, "cannot be read: " + Reason.of(e), e);
         }
     }
 
-    private static byte[] run(Path script, Duration patience) {
+    private static byte[] run(Path script, Duration timeout) {
         Process process = start(script);
         FutureTask<byte[]> output = new FutureTask<>(() -> output(script, process));
         Thread.ofPlatform().daemon().name("master-keys").start(output);
         try {
-            return output.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+            return output.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw wrong(script, "has not ended within " + patience.toSeconds() + " s", e);
+            throw invalid(script, "has not ended within " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof StorageException why
                     ? why
-                    : wrong(script, "cannot be listened to", e);
+                    : invalid(script, "cannot be listened to", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw wrong(script, "was interrupted", e);
+            throw invalid(script, "was interrupted", e);
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
@@ -85,7 +85,7 @@ final class KeySource {
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
         } catch (IOException e) {
-            throw wrong(
+            throw invalid(
                     script,
                     "cannot be run: line 1 must name an interpreter, and end without CR",
                     e);
@@ -95,21 +95,21 @@ final class KeySource {
     private static byte[] output(Path script, Process process)
             throws IOException, InterruptedException {
         process.getOutputStream().close();
-        byte[] printed = process.getInputStream().readNBytes(MOST_BYTES + 1);
-        if (printed.length > MOST_BYTES) {
-            throw wrong(script, "prints more than " + new ByteSize(MOST_BYTES));
+        byte[] printed = process.getInputStream().readNBytes(MAX_BYTES + 1);
+        if (printed.length > MAX_BYTES) {
+            throw invalid(script, "prints more than " + new ByteSize(MAX_BYTES));
         }
         if (process.waitFor() != 0) {
-            throw wrong(script, "has ended with exit code " + process.exitValue());
+            throw invalid(script, "has ended with exit code " + process.exitValue());
         }
         return printed;
     }
 
-    private static StorageException wrong(Path path, String why) {
+    private static StorageException invalid(Path path, String why) {
         return new StorageException(ErrorCode.INVALID, path + " " + why);
     }
 
-    private static StorageException wrong(Path path, String why, Exception cause) {
+    private static StorageException invalid(Path path, String why, Exception cause) {
         return new StorageException(ErrorCode.INVALID, path + " " + why, cause);
     }
 }

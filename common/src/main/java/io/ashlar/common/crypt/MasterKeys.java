@@ -168,10 +168,10 @@ public final class MasterKeys implements Reloadable {
     /**
      * The key inside.
      *
-     * @param whose for the message
+     * @param subject for the message
      * @throws StorageException {@code LOCKED} if the master key is not here, or is another one
      */
-    public VolumeKey unwrap(WrappedKey wrapped, String whose) {
+    public VolumeKey unwrap(WrappedKey wrapped, String subject) {
         String name = wrapped.master().name();
         Map<MasterId, SecretKeySpec> now = keys;
         SecretKeySpec master = byPrint(now, wrapped.master().print());
@@ -183,7 +183,7 @@ public final class MasterKeys implements Reloadable {
                                     ? "%s is encrypted, and master key '%s' %s is another one than"
                                             + " it was wrapped by"
                                     : "%s is encrypted, and master key '%s' is not %s")
-                            .formatted(whose, name, where()));
+                            .formatted(subject, name, where()));
         }
         try {
             byte[] all = Base64.getDecoder().decode(wrapped.sealed());
@@ -196,7 +196,7 @@ public final class MasterKeys implements Reloadable {
             throw new StorageException(
                     ErrorCode.LOCKED,
                     "%s is encrypted, and its wrapped key is damaged: master key '%s' does not open it"
-                            .formatted(whose, name),
+                            .formatted(subject, name),
                     e);
         }
     }
@@ -215,11 +215,11 @@ public final class MasterKeys implements Reloadable {
         return path.map(file -> "in " + file).orElse("here: --master-key FILE");
     }
 
-    private static Cipher cipher(int mode, SecretKeySpec key, byte[] nonce, String also)
+    private static Cipher cipher(int mode, SecretKeySpec key, byte[] nonce, String associatedData)
             throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
-        cipher.updateAAD(also.getBytes(StandardCharsets.UTF_8));
+        cipher.updateAAD(associatedData.getBytes(StandardCharsets.UTF_8));
         return cipher;
     }
 

@@ -11,11 +11,11 @@ import java.util.UUID;
  */
 public record WrappedKey(UUID id, MasterId master, String sealed) {
 
-    private static final int LONGEST = 512;
+    private static final int MAX_LENGTH = 512;
 
     /** Checks the bounds. */
     public WrappedKey {
-        if (sealed.isEmpty() || sealed.length() > LONGEST) {
+        if (sealed.isEmpty() || sealed.length() > MAX_LENGTH) {
             throw new IllegalArgumentException("this is no wrapped key");
         }
     }

@@ -24,15 +24,15 @@ final class Xts {
 
     private final Cipher encrypting;
     private final Cipher decrypting;
-    private final Cipher places;
-    private final byte[] place = new byte[BLOCK];
-    private final byte[] mask = new byte[BLOCK];
+    private final Cipher tweakCipher;
+    private final byte[] unitNumber = new byte[BLOCK];
+    private final byte[] tweak = new byte[BLOCK];
 
     /** With the key for data, and that for places behind it. */
     Xts(byte[] keys) {
         encrypting = aes(Cipher.ENCRYPT_MODE, keys, 0);
         decrypting = aes(Cipher.DECRYPT_MODE, keys, 0);
-        places = aes(Cipher.ENCRYPT_MODE, keys, keys.length / 2);
+        tweakCipher = aes(Cipher.ENCRYPT_MODE, keys, keys.length / 2);
     }
 
     private static Cipher aes(int mode, byte[] keys, int from) {
@@ -57,9 +57,9 @@ final class Xts {
     }
 
     private void pass(Cipher aes, long unit, byte[] in, byte[] out, int at, int length) {
-        WORDS.set(place, 0, unit);
+        WORDS.set(unitNumber, 0, unit);
         try {
-            int _ = places.doFinal(place, 0, BLOCK, mask, 0);
+            int _ = tweakCipher.doFinal(unitNumber, 0, BLOCK, tweak, 0);
             masked(in, out, at, length);
             int _ = aes.doFinal(out, at, length, out, at);
             masked(out, out, at, length);
@@ -70,8 +70,8 @@ final class Xts {
 
     /** Adds to each AES block the first mask times x to the power of its place. */
     private void masked(byte[] in, byte[] out, int at, int length) {
-        long low = (long) WORDS.get(mask, 0);
-        long high = (long) WORDS.get(mask, Long.BYTES);
+        long low = (long) WORDS.get(tweak, 0);
+        long high = (long) WORDS.get(tweak, Long.BYTES);
         for (int i = at; i < at + length; i += BLOCK) {
             WORDS.set(out, i, (long) WORDS.get(in, i) ^ low);
             WORDS.set(out, i + Long.BYTES, (long) WORDS.get(in, i + Long.BYTES) ^ high);

@@ -29,7 +29,7 @@ public final class UnusableDirectory {
 
     private static String why(Path directory, IOException cause, String user) {
         if (cause instanceof AccessDeniedException denied) {
-            Path refused = there(Path.of(denied.getFile()).toAbsolutePath());
+            Path refused = nearestExisting(Path.of(denied.getFile()).toAbsolutePath());
             return owner(refused)
                     .filter(owner -> !owner.equals(user))
                     .map(owner ->
@@ -57,7 +57,7 @@ public final class UnusableDirectory {
     }
 
     /** A file, or the directory above it that exists. */
-    private static Path there(Path file) {
+    private static Path nearestExisting(Path file) {
         Path found = file;
         while (!Files.exists(found) && found.getParent() != null) {
             found = found.getParent();

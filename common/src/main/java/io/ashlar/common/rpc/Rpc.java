@@ -43,7 +43,7 @@ public interface Rpc {
     /**
      * Connects when it is called first.
      *
-     * @param patience for an answer
+     * @param timeout for an answer
      */
-    Client connect(Path socket, Duration patience);
+    Client connect(Path socket, Duration timeout);
 }

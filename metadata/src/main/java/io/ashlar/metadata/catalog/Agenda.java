@@ -35,7 +35,7 @@ public record Agenda(
         Map<ServerId, Long> elsewhere) {
 
     /** A volume with more extents is taken to be on every server: finding out would cost more. */
-    private static final int MOST_EXTENTS = 64;
+    private static final int MAX_EXTENTS = 64;
 
     /** One by which whatever has ended concerns every server. */
     public Agenda(Set<ServerId> called, List<ServerRow> servers, long serversSince, long ended) {
@@ -64,7 +64,7 @@ public record Agenda(
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
         return new Agenda(
-                Neglect.called(tables, observed),
+                CoordinatorWork.serversWithWork(tables, observed),
                 servers,
                 since,
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),
@@ -98,7 +98,7 @@ public record Agenda(
         }
         List<ExtentId> extents =
                 tables.volumes().get(volume).map(VolumeRow::extents).orElse(List.of());
-        if (extents.size() > MOST_EXTENTS) {
+        if (extents.size() > MAX_EXTENTS) {
             servers.clear();
             return;
         }

@@ -51,17 +51,17 @@ public final class Applier {
             case Event.BackupRecorded e -> JobChanges.recorded(tables, e);
             case Event.RunnerRegistered e -> JobChanges.registered(tables, e);
             case Event.RunnerRemoved e -> JobChanges.removed(tables, e);
-            case Event.OriginLeft e -> Heritage.left(tables, e);
+            case Event.OriginLeft e -> CloneReferences.originLeft(tables, e);
             case Event.LeaseGranted e -> LeaseChanges.granted(tables, e);
             case Event.LeaseReleased e -> LeaseChanges.released(tables, e);
             case Event.MembersChanged e -> MemberChanges.changed(tables, e);
             case Event.FlushesRecorded e -> RollbackChanges.flushed(tables, e);
             case Event.MirrorsRolledBack e -> RollbackChanges.rolledBack(tables, e);
             case Event.MirrorsPlanned e -> MirrorChanges.planned(tables, e);
-            case Event.Overridden e -> Overrides.overridden(tables, e);
+            case Event.Overridden e -> OverrideChanges.overridden(tables, e);
             case Event.ServerDraining e -> ServerChanges.draining(tables, e);
-            case Event.ServerRemoved e -> Removals.server(tables, e);
-            case Event.DeviceRemoved e -> Removals.device(tables, e);
+            case Event.ServerRemoved e -> RemovalChanges.server(tables, e);
+            case Event.DeviceRemoved e -> RemovalChanges.device(tables, e);
             case Event.SettingsChanged e -> {
                 tables.putCluster(tables.cluster().withSettings(e.settings()));
                 yield new Applied(new Answer.Done());

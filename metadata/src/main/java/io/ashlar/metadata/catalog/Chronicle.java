@@ -118,16 +118,16 @@ public final class Chronicle {
             case Event.VolumeDeleted e -> volume(NewsKind.VOLUME_DELETED, name(e.volume()), 0);
             case Event.SnapshotDeleted e -> snapshot(e);
             case Event.SnapshotGivenUp e -> givenUp(e);
-            case Event.SnapshotExpired e -> gaveWay(e);
+            case Event.SnapshotExpired e -> expired(e);
             case Event.ScheduleFailed e -> failed(e);
-            case Event.JobSet e -> JobNews.watch(tables, e.job().id(), atMillis);
-            case Event.JobRemoved e -> JobNews.watch(tables, e.job(), atMillis);
-            case Event.JobNotStarted e -> JobNews.watch(tables, e.job(), atMillis);
-            case Event.JobEnded e -> JobNews.watch(tables, e.job(), atMillis);
+            case Event.JobSet e -> JobClusterEvents.watch(tables, e.job().id(), atMillis);
+            case Event.JobRemoved e -> JobClusterEvents.watch(tables, e.job(), atMillis);
+            case Event.JobNotStarted e -> JobClusterEvents.watch(tables, e.job(), atMillis);
+            case Event.JobEnded e -> JobClusterEvents.watch(tables, e.job(), atMillis);
             case Event.RunnerRemoved e ->
                     tables.runners()
                             .get(e.runner())
-                            .map(runner -> JobNews.watch(tables, runner.job(), atMillis))
+                            .map(runner -> JobClusterEvents.watch(tables, runner.job(), atMillis))
                             .orElse(NOTHING);
             case Event.JobRequested _ -> NOTHING;
             case Event.JobStarted _ -> NOTHING;
@@ -210,7 +210,7 @@ public final class Chronicle {
     }
 
     /** That a schedule ends its oldest is no news. */
-    private Supplier<List<NewsRow>> gaveWay(Event.SnapshotExpired e) {
+    private Supplier<List<NewsRow>> expired(Event.SnapshotExpired e) {
         return e.device().isEmpty()
                 ? NOTHING
                 : snapshot(NewsKind.SNAPSHOT_GAVE_WAY, e.volume(), e.snapshot(), e.device());

@@ -17,14 +17,14 @@ import java.util.Optional;
 final class ClonePlans {
 
     /** One is read through the other: bounds how deep that goes. */
-    private static final int MOST_GENERATIONS = 16;
+    private static final int MAX_GENERATIONS = 16;
 
     private ClonePlans() {}
 
     static Plan clone(TablesView tables, Observed observed, Command.CloneSnapshot c) {
-        Optional<Plan> made = VolumePlans.made(tables, c.request(), c.name());
-        if (made.isPresent()) {
-            return made.get();
+        Optional<Plan> repeated = VolumePlans.repeated(tables, c.request(), c.name());
+        if (repeated.isPresent()) {
+            return repeated.get();
         }
         VolumeRow parent = SnapshotPlans.volume(tables, c.volume());
         SnapshotRow snapshot = SnapshotPlans.snapshot(tables, parent, c.snapshot());
@@ -47,11 +47,11 @@ final class ClonePlans {
                                     new ByteSize(snapshot.sizeBytes())));
         }
         int generation = 1 + snapshot.origin().map(Origin::generation).orElse(0);
-        if (generation > MOST_GENERATIONS) {
+        if (generation > MAX_GENERATIONS) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "snapshot '%s@%s' stands at the end of %d clones of clones: try again when they have copied what they inherit, or clone a newer one"
-                            .formatted(c.volume(), c.snapshot(), MOST_GENERATIONS));
+                            .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
         Origin origin = new Origin(parent.id(), snapshot.id(), generation);
         return VolumePlans.create(
@@ -79,11 +79,11 @@ final class ClonePlans {
         }
         // Whoever is behind lacks what was copied: alone, by an override, it still needs the
         // origin.
-        boolean whole =
+        boolean allInSync =
                 volume.extents().stream()
                         .map(id -> tables.extents().get(id).orElseThrow())
                         .allMatch(extent -> extent.inSync().containsAll(extent.mirrors()));
-        if (!whole) {
+        if (!allInSync) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "a mirror of volume '%s' is not in sync yet".formatted(volume.name()));

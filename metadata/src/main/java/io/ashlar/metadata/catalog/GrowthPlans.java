@@ -23,7 +23,7 @@ final class GrowthPlans {
     private GrowthPlans() {}
 
     static Plan grow(TablesView tables, Observed observed, Command.GrowVolume c) {
-        VolumeRow row = VolumePlans.living(tables, c.volume());
+        VolumeRow row = VolumePlans.existing(tables, c.volume());
         if (c.sizeBytes() == row.sizeBytes()) {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
         }
@@ -37,11 +37,11 @@ final class GrowthPlans {
         int count = VolumePlans.extents(row.name(), c.sizeBytes(), row.extentBytes());
         Counters next = tables.cluster().next();
         VolumeRow grown = row.grown(c.sizeBytes(), VolumePlans.ids(next, count - has));
-        checkRoom(tables, grown, has - 1, grown.extentSize(has - 1) - row.extentSize(has - 1));
-        Placed placed =
+        checkCapacity(tables, grown, has - 1, grown.extentSize(has - 1) - row.extentSize(has - 1));
+        NewExtents placed =
                 count == has
-                        ? new Placed(List.of(), List.of())
-                        : Placed.from(has, grown, next, Placement.over(tables, observed));
+                        ? new NewExtents(List.of(), List.of())
+                        : NewExtents.from(has, grown, next, Placement.over(tables, observed));
         return new Proposed(
                 new Event.VolumeGrown(
                         row.id(),
@@ -53,7 +53,7 @@ final class GrowthPlans {
     }
 
     /** Whether the mirrors of the extent that grows may have more of the devices they are on. */
-    private static void checkRoom(TablesView tables, VolumeRow volume, int index, long more) {
+    private static void checkCapacity(TablesView tables, VolumeRow volume, int index, long more) {
         ExtentRow extent = tables.extents().get(volume.extents().get(index)).orElseThrow();
         for (MirrorId mirror : extent.mirrors()) {
             LocationRow at = tables.locations().get(mirror).orElseThrow();

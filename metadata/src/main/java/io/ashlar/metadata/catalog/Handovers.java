@@ -32,14 +32,14 @@ import java.util.stream.Stream;
  */
 public final class Handovers {
 
-    private static final long TERM = Duration.ofSeconds(10).toNanos();
+    private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Of a draining server's volumes, with one heartbeat: each means a short takeover. */
-    private static final int MOST_AT_ONCE = 16;
+    private static final int MAX_PER_HEARTBEAT = 16;
 
-    private record Wanted(Answer.Handover handover, long at) {}
+    private record Request(Answer.Handover handover, long at) {}
 
-    private final Map<VolumeId, Wanted> wanted = new HashMap<>();
+    private final Map<VolumeId, Request> wanted = new HashMap<>();
 
     /** Nothing to hand over. */
     public Handovers() {}
@@ -108,7 +108,7 @@ public final class Handovers {
                 .filter(row -> row.state() == ServerState.ALIVE && !row.draining())
                 .map(ServerRow::id)
                 .filter(server -> !server.equals(from) && !observed.cutOff().contains(server))
-                .filter(server -> KeyHolders.serves(observed.reports(), volume, server))
+                .filter(server -> KeyHolders.canServe(observed.reports(), volume, server))
                 .max(
                         Comparator.<ServerId>comparingInt(server -> mirrors.getOrDefault(server, 0))
                                 .thenComparing(Comparator.reverseOrder()));
@@ -117,7 +117,7 @@ public final class Handovers {
     /** The holder is to be told. */
     public void want(Answer.Handover handover, long now) {
         if (!handover.from().equals(handover.to())) {
-            wanted.put(handover.volume(), new Wanted(handover, now));
+            wanted.put(handover.volume(), new Request(handover, now));
         }
     }
 
@@ -128,16 +128,16 @@ public final class Handovers {
      */
     public List<Answer.Handover> of(
             TablesView tables, Observed observed, ServerId holder, long now) {
-        wanted.values().removeIf(w -> now - w.at() > TERM || !current(tables, w.handover()));
-        List<Answer.Handover> told =
+        wanted.values().removeIf(w -> now - w.at() > REQUEST_TIMEOUT_NANOS || !current(tables, w.handover()));
+        List<Answer.Handover> handovers =
                 wanted.values().stream()
-                        .map(Wanted::handover)
+                        .map(Request::handover)
                         .filter(handover -> handover.from().equals(holder))
                         .collect(Collectors.toCollection(ArrayList::new));
         if (tables.servers().get(holder).filter(ServerRow::draining).isPresent()) {
-            leaving(tables, observed, holder).forEach(told::add);
+            leaving(tables, observed, holder).forEach(handovers::add);
         }
-        return told;
+        return handovers;
     }
 
     /** What a server holds that is about to go, and nobody wants elsewhere already. */
@@ -147,7 +147,7 @@ public final class Handovers {
                 .page(
                         ServerVolume.first(holder),
                         ServerVolume.last(holder),
-                        MOST_AT_ONCE + wanted.size())
+                        MAX_PER_HEARTBEAT + wanted.size())
                 .stream()
                 .map(row -> row.getKey().volume())
                 .filter(id -> !wanted.containsKey(id))
@@ -157,7 +157,7 @@ public final class Handovers {
                                 .map(to ->
                                         new Answer.Handover(v.id(), v.lease().epoch(), holder, to))
                                 .stream())
-                .limit(MOST_AT_ONCE);
+                .limit(MAX_PER_HEARTBEAT);
     }
 
     private static boolean current(TablesView tables, Answer.Handover handover) {

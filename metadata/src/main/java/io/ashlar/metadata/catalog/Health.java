@@ -16,11 +16,11 @@ import java.util.TreeSet;
 final class Health {
 
     private final TablesView tables;
-    private final Reach reach;
+    private final Availability availability;
 
-    Health(TablesView tables, Reach reach) {
+    Health(TablesView tables, Availability availability) {
         this.tables = tables;
-        this.reach = reach;
+        this.availability = availability;
     }
 
     /** Of a volume's worst extent. */
@@ -31,7 +31,7 @@ final class Health {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
             inSync = Math.min(inSync, extent.current().size());
             reachable =
-                    Math.min(reachable, (int) extent.current().stream().filter(reach::has).count());
+                    Math.min(reachable, (int) extent.current().stream().filter(availability::has).count());
         }
         return new VolumeHealth(inSync, reachable);
     }
@@ -56,7 +56,7 @@ final class Health {
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
             extent.mirrors().stream()
-                    .filter(mirror -> !reach.has(mirror))
+                    .filter(mirror -> !availability.has(mirror))
                     .filter(mirror -> !extent.retiring().contains(mirror))
                     .forEach(mirror ->
                             missing.add(tables.locations().get(mirror).orElseThrow().server()));

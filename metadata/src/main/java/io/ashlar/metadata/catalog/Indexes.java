@@ -28,7 +28,7 @@ public final class Indexes {
     private final Tables tables;
 
     /** The last one that was needed: it is long, and one event has all its extents. */
-    private Optional<VolumeRow> known = Optional.empty();
+    private Optional<VolumeRow> cachedVolume = Optional.empty();
 
     Indexes(Tables tables) {
         this.tables = tables;
@@ -54,16 +54,16 @@ public final class Indexes {
 
     /** A volume's row has changed; empty where there is none. */
     void volume(Optional<VolumeRow> before, Optional<VolumeRow> after) {
-        known = after;
+        cachedVolume = after;
         replace(
                 tables.held(),
-                before.flatMap(Indexes::holding),
-                after.flatMap(Indexes::holding),
+                before.flatMap(Indexes::holderKey),
+                after.flatMap(Indexes::holderKey),
                 after.map(row -> row.lease().epoch()));
         replace(
                 tables.heirs(),
-                before.flatMap(Indexes::heir),
-                after.flatMap(Indexes::heir),
+                before.flatMap(Indexes::cloneKey),
+                after.flatMap(Indexes::cloneKey),
                 after.map(VolumeRow::id));
         int wanted = before.map(row -> row.policy().mirrors()).orElse(0);
         after.filter(_ -> before.isPresent())
@@ -83,11 +83,11 @@ public final class Indexes {
         }
     }
 
-    private static Optional<ServerVolume> holding(VolumeRow row) {
+    private static Optional<ServerVolume> holderKey(VolumeRow row) {
         return row.lease().holder().map(holder -> new ServerVolume(holder.server(), row.id()));
     }
 
-    private static Optional<SnapshotHeir> heir(VolumeRow row) {
+    private static Optional<SnapshotHeir> cloneKey(VolumeRow row) {
         return row.origin().map(origin -> new SnapshotHeir(origin.key(), row.id()));
     }
 
@@ -102,7 +102,7 @@ public final class Indexes {
     void extent(Optional<ExtentRow> before, Optional<ExtentRow> after) {
         after.ifPresentOrElse(
                 row -> settle(volume(row.volume()), row),
-                () -> before.ifPresent(row -> note(row.id(), row.volume(), false)));
+                () -> before.ifPresent(row -> markUnsettled(row.id(), row.volume(), false)));
     }
 
     /** A mirror was placed, or is gone. */
@@ -124,9 +124,9 @@ public final class Indexes {
 
     private VolumeRow volume(VolumeId id) {
         VolumeRow row =
-                known.filter(last -> last.id().equals(id))
+                cachedVolume.filter(last -> last.id().equals(id))
                         .orElseGet(() -> tables.volumes().get(id).orElseThrow());
-        known = Optional.of(row);
+        cachedVolume = Optional.of(row);
         return row;
     }
 
@@ -138,15 +138,15 @@ public final class Indexes {
     void snapshot(Optional<SnapshotRow> before, Optional<SnapshotRow> after) {
         if (after.filter(SnapshotRow::deleted).isPresent()
                 && before.filter(SnapshotRow::deleted).isEmpty()) {
-            List<VolumeId> heirs = new ArrayList<>();
+            List<VolumeId> clones = new ArrayList<>();
             after.map(SnapshotRow::key)
                     .ifPresent(key ->
                             tables.heirs()
                                     .scan(
                                             SnapshotHeir.first(key),
                                             SnapshotHeir.last(key),
-                                            (_, heir) -> heirs.add(heir)));
-            heirs.forEach(heir -> settleFirst(tables.volumes().get(heir).orElseThrow()));
+                                            (_, clone) -> clones.add(clone)));
+            clones.forEach(clone -> settleFirst(tables.volumes().get(clone).orElseThrow()));
         }
     }
 
@@ -162,7 +162,7 @@ public final class Indexes {
     }
 
     private void settle(VolumeRow volume, ExtentRow row) {
-        note(
+        markUnsettled(
                 row.id(),
                 volume.id(),
                 row.mirrors().size() != volume.policy().mirrors()
@@ -174,11 +174,11 @@ public final class Indexes {
     }
 
     private boolean concernsCoordinator(VolumeRow volume) {
-        return volume.deleted() || volume.outgrown() || Heritage.toCopy(tables, volume);
+        return volume.deleted() || volume.outgrown() || CloneReferences.mustCopyFromParent(tables, volume);
     }
 
     /** Removes only what is there: a removal costs later scans as much as a row. */
-    private void note(ExtentId extent, VolumeId volume, boolean unsettled) {
+    private void markUnsettled(ExtentId extent, VolumeId volume, boolean unsettled) {
         if (unsettled) {
             tables.unsettled().put(extent, volume);
         } else if (tables.unsettled().get(extent).isPresent()) {

@@ -190,7 +190,7 @@ final class JobChanges {
     private static void deleteSnapshots(Tables tables, long job, VolumeId volume) {
         for (SnapshotRow row : Views.namedSnapshots(tables, volume)) {
             if (row.schedule() == job) {
-                Heritage.delete(tables, row);
+                CloneReferences.delete(tables, row);
             }
         }
     }

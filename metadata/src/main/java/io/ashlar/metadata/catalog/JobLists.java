@@ -65,14 +65,14 @@ final class JobLists {
                                     name,
                                     "the scheduled backup of volume '%s' to %s %s"
                                             .formatted(
-                                                    name, job.task().store(), trouble(job, now))));
+                                                    name, job.task().store(), describeProblem(job, now))));
                 }
             }
         }
         return problems;
     }
 
-    private static String trouble(JobRow job, long now) {
+    private static String describeProblem(JobRow job, long now) {
         JobState state = job.state();
         String failed = (state.failures() > 0 ? "failed: " : "is stored, but ") + state.failure();
         if (!job.overdue(now)) {

@@ -16,7 +16,7 @@ final class KeyHolders {
     private KeyHolders() {}
 
     /** One that is there for clones only has no clients: its blocks are copied as they are. */
-    static boolean serves(Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
+    static boolean canServe(Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
         return volume.deleted()
                 || volume.policy()
                         .key()
@@ -26,7 +26,7 @@ final class KeyHolders {
 
     /** Refuses a server as the coordinator of a volume that it could not read. */
     static void check(Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
-        if (!serves(reports, volume, server)) {
+        if (!canServe(reports, volume, server)) {
             throw new Refusal(
                     ErrorCode.LOCKED,
                     "volume '%s' is encrypted, and server '%s' does not have master key '%s'"
@@ -38,12 +38,12 @@ final class KeyHolders {
     }
 
     /** Refuses a new wrapping with which a server could no more open what it opens now. */
-    static void checkAll(
+    static void checkRewrap(
             TablesView tables,
             Map<ServerId, ServerReport> reports,
             WrappedKey now,
             WrappedKey next) {
-        checkAnybody(tables, reports, next);
+        checkAnyServerHas(tables, reports, next);
         for (ServerRow row : tables.servers().rows()) {
             ServerReport report = reports.getOrDefault(row.id(), ServerReport.NONE);
             if (row.state() == ServerState.ALIVE && report.opens(now) && !report.opens(next)) {
@@ -56,7 +56,7 @@ final class KeyHolders {
     }
 
     /** Refuses a key that nobody could use. */
-    static void checkAnybody(
+    static void checkAnyServerHas(
             TablesView tables, Map<ServerId, ServerReport> reports, WrappedKey key) {
         boolean some =
                 tables.servers().rows().stream()

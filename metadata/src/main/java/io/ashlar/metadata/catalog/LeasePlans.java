@@ -38,7 +38,7 @@ final class LeasePlans {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.HELD,
-                                        LeaseRule.held(tables, volume)
+                                        LeaseRule.describeHolder(tables, volume)
                                                 + "; attach there, or hand it over"));
         KeyHolders.check(observed.reports(), volume, c.holder().server());
         return new Proposed(new Event.LeaseGranted(c.volume(), lease.epoch(), c.holder(), basis));

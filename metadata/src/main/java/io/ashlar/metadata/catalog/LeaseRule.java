@@ -52,7 +52,7 @@ final class LeaseRule {
     }
 
     /** Says who holds a volume and where its clients are. */
-    static String held(TablesView tables, VolumeRow volume) {
+    static String describeHolder(TablesView tables, VolumeRow volume) {
         Holder holder = volume.lease().holder().orElseThrow();
         ServerRow server = tables.servers().get(holder.server()).orElseThrow();
         return "volume '%s' is held by server '%s' (NBD at %s) in epoch %d"

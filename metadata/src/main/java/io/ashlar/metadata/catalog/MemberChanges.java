@@ -26,10 +26,10 @@ final class MemberChanges {
     static Outcome changed(Tables tables, Event.MembersChanged e) {
         return new Applied(
                 new Answer.MembersChanged(
-                        e.changes().stream().map(change -> one(tables, change)).toList()));
+                        e.changes().stream().map(change -> apply(tables, change)).toList()));
     }
 
-    private static Answer.MemberResult one(Tables tables, MemberEvent change) {
+    private static Answer.MemberResult apply(Tables tables, MemberEvent change) {
         Optional<ExtentRow> found = tables.extents().get(change.extent());
         if (found.isEmpty()) {
             return new Answer.MemberResult(false, 0, List.of());
@@ -48,7 +48,7 @@ final class MemberChanges {
                     case Activated a -> activated(row, a);
                     case MemberRemoved r -> removed(row, r.mirror());
                     case MemberAdded a -> added(row, a.mirror());
-                    case LossTold t -> told(row, t.losses());
+                    case LossTold t -> lossReported(row, t.losses());
                 };
         next.ifPresent(n -> tables.extents().put(n.id(), n));
         return new Answer.MemberResult(next.isPresent(), leaseEpoch, List.of(next.orElse(row)));
@@ -66,7 +66,7 @@ final class MemberChanges {
             return Optional.empty();
         }
         history.add(new EpochStart(a.epoch(), a.firstSeq()));
-        joinOldEpochs(history, a.keep().size() == row.mirrors().size());
+        mergeOldEpochs(history, a.keep().size() == row.mirrors().size());
         boolean losesWrites = a.lossy() || row.overridden();
         long lossy = row.lossyActivations() + (losesWrites ? 1 : 0);
         LossHistory losses = row.losses();
@@ -85,10 +85,10 @@ final class MemberChanges {
      * mirrors are in sync nobody needs the oldest; else the two are joined of which the earlier
      * wrote least.
      */
-    private static void joinOldEpochs(List<EpochStart> history, boolean allInSync) {
+    private static void mergeOldEpochs(List<EpochStart> history, boolean allInSync) {
         int most = allInSync ? ExtentRow.MOST_EPOCHS / 8 : ExtentRow.MOST_EPOCHS;
         while (history.size() > most) {
-            int earlier = allInSync ? 0 : wroteLeast(history);
+            int earlier = allInSync ? 0 : epochWithFewestWrites(history);
             EpochStart later = history.remove(earlier + 1);
             long firstSeq = history.get(earlier).firstSeq();
             history.set(earlier, new EpochStart(later.epoch(), firstSeq));
@@ -96,7 +96,7 @@ final class MemberChanges {
     }
 
     /** Of all but the last two, so that the epoch that begins stays as it is. */
-    private static int wroteLeast(List<EpochStart> history) {
+    private static int epochWithFewestWrites(List<EpochStart> history) {
         int least = 0;
         for (int i = 1; i < history.size() - 2; i++) {
             least = written(history, i) < written(history, least) ? i : least;
@@ -126,7 +126,7 @@ final class MemberChanges {
         return Optional.of(row.withInSync(members));
     }
 
-    private static Optional<ExtentRow> told(ExtentRow row, long losses) {
+    private static Optional<ExtentRow> lossReported(ExtentRow row, long losses) {
         return losses > row.lossesTold() && losses <= row.lossyActivations()
                 ? Optional.of(row.withLossesTold(losses))
                 : Optional.empty();

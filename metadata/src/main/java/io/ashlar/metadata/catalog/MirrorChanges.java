@@ -23,7 +23,7 @@ final class MirrorChanges {
         // A member is never dropped: it may be the last that holds an acknowledged write (P6).
         if (found.isEmpty()
                 || !e.mirrors().containsAll(found.get().inSync())
-                || !Removals.allThere(tables, e.added())
+                || !RemovalChanges.allDevicesExist(tables, e.added())
                 || (!e.added().isEmpty() && !tables.cluster().next().equals(e.expected()))) {
             return new Stale("extent " + e.extent() + ", a device or the counters moved on");
         }

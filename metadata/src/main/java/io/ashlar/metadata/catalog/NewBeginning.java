@@ -24,13 +24,13 @@ public record NewBeginning(long seconds) {
      * Ids that are left out: what a device holds of a volume that these rows do not have must never
      * be taken for a part of another, nor be given up as if it had been deleted.
      */
-    private static final long SPARED = 1 << 20;
+    private static final long ID_GAP = 1 << 20;
 
     /** The row that takes the place of this one. */
     public TableRow of(TableRow row) {
         return switch (row) {
             case TableRow.Cluster(ClusterRow cluster) ->
-                    new TableRow.Cluster(cluster.sparing(beyond(cluster.next())));
+                    new TableRow.Cluster(cluster.sparing(withReservedGap(cluster.next())));
             case TableRow.Volume(VolumeRow volume) -> new TableRow.Volume(free(volume));
             case TableRow.Job(JobRow job) ->
                     new TableRow.Job(job.with(job.state().inEpoch(later(job.state().epoch()))));
@@ -41,9 +41,9 @@ public record NewBeginning(long seconds) {
         };
     }
 
-    private static Counters beyond(Counters next) {
+    private static Counters withReservedGap(Counters next) {
         return new Counters(
-                next.nextVolume() + SPARED, next.nextExtent() + SPARED, next.nextMirror() + SPARED);
+                next.nextVolume() + ID_GAP, next.nextExtent() + ID_GAP, next.nextMirror() + ID_GAP);
     }
 
     private VolumeRow free(VolumeRow volume) {

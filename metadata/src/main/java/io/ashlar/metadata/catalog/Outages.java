@@ -33,14 +33,14 @@ final class Outages {
     void watch(TablesView tables, Set<ServerId> cutOff, long now) {
         for (ServerRow server : tables.servers().rows()) {
             boolean absent = server.state() == ServerState.EXPIRED || cutOff.contains(server.id());
-            note(servers, server.id(), absent, now);
+            track(servers, server.id(), absent, now);
         }
         for (DeviceRow device : tables.devices().rows()) {
-            note(devices, device.id(), device.state() == DeviceState.FAILED, now);
+            track(devices, device.id(), device.state() == DeviceState.FAILED, now);
         }
     }
 
-    private static <K> void note(Map<K, Long> since, K key, boolean absent, long now) {
+    private static <K> void track(Map<K, Long> since, K key, boolean absent, long now) {
         if (absent) {
             since.putIfAbsent(key, now);
         } else {

@@ -99,22 +99,22 @@ final class OverridePlans {
                     "mirror %s is the only one in sync already: its server has to come back"
                             .formatted(chosen));
         }
-        if (!Overrides.withinReach(tables, chosen)) {
+        if (!OverrideChanges.isOnline(tables, chosen)) {
             throw new Refusal(
                     ErrorCode.UNAVAILABLE,
                     "mirror %s is not within reach: server '%s' is not alive or its device failed; start it first"
                             .formatted(chosen, server(tables, chosen)));
         }
-        List<MirrorId> well =
-                row.current().stream().filter(m -> Overrides.withinReach(tables, m)).toList();
+        List<MirrorId> online =
+                row.current().stream().filter(m -> OverrideChanges.isOnline(tables, m)).toList();
         boolean member = row.current().contains(chosen);
-        if (well.size() == row.inSync().size() || (!member && !well.isEmpty())) {
+        if (online.size() == row.inSync().size() || (!member && !online.isEmpty())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "extent %s needs no override: mirror %s is in sync, server '%s' is alive and its device well"
-                            .formatted(row.id(), well.getFirst(), server(tables, well.getFirst())));
+                            .formatted(row.id(), online.getFirst(), server(tables, online.getFirst())));
         }
-        return member ? well : List.of(chosen);
+        return member ? online : List.of(chosen);
     }
 
     private static String server(TablesView tables, MirrorId mirror) {

@@ -62,7 +62,7 @@ final class Placement {
     }
 
     private static Placement over(
-            TablesView tables, Set<ServerId> cutOff, Map<DeviceId, Usage> underWay) {
+            TablesView tables, Set<ServerId> cutOff, Map<DeviceId, Usage> inFlight) {
         Placement placement = new Placement();
         for (DeviceRow device : tables.devices().rows()) {
             ServerRow server = tables.servers().get(device.server()).orElseThrow();
@@ -71,8 +71,8 @@ final class Placement {
                     && !cutOff.contains(server.id())
                     && device.state() == DeviceState.ONLINE) {
                 Usage usage = tables.usage().get(device.id()).orElse(Usage.NONE);
-                Usage coming = underWay.getOrDefault(device.id(), Usage.NONE);
-                placement.candidates.add(new Candidate(device, server.zone(), usage.plus(coming)));
+                Usage pending = inFlight.getOrDefault(device.id(), Usage.NONE);
+                placement.candidates.add(new Candidate(device, server.zone(), usage.plus(pending)));
                 placement.usable.add(server.id());
             }
         }

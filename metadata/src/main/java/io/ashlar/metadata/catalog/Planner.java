@@ -29,9 +29,9 @@ public final class Planner {
     /** Plans a command; reads the tables only. */
     public static Plan plan(TablesView tables, GroupState group, Command command) {
         try {
-            Plan plan = judge(tables, group, command);
+            Plan plan = dispatch(tables, group, command);
             if (plan instanceof Proposed(Event event)) {
-                checkKnown(event, tables, group);
+                checkFeatureLevel(event, tables, group);
             }
             return plan;
         } catch (Refusal refusal) {
@@ -43,7 +43,7 @@ public final class Planner {
      * A peer halts at an event that it does not know. Once one of its level was written, all that
      * belong to the group know it, also those that say nothing now.
      */
-    private static void checkKnown(Event event, TablesView tables, GroupState group) {
+    private static void checkFeatureLevel(Event event, TablesView tables, GroupState group) {
         if (event.level() <= tables.tally().level()) {
             return;
         }
@@ -60,7 +60,7 @@ public final class Planner {
         }
     }
 
-    private static Plan judge(TablesView tables, GroupState group, Command command) {
+    private static Plan dispatch(TablesView tables, GroupState group, Command command) {
         return switch (command) {
             case Command.CreateVolume c -> VolumePlans.create(tables, group.observed(), c);
             case Command.GrowVolume c -> GrowthPlans.grow(tables, group.observed(), c);
@@ -92,7 +92,7 @@ public final class Planner {
             case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
             case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
             case Command.ExpireServer c -> ServerPlans.expire(tables, c);
-            case Command.ReturnServer c -> ServerPlans.giveBack(tables, c);
+            case Command.ReturnServer c -> ServerPlans.markReturned(tables, c);
             case Command.AcquireLease c -> LeasePlans.acquire(tables, group.observed(), c);
             case Command.ReleaseLease c -> LeasePlans.release(tables, c);
             case Command.ChangeMembers c -> MemberPlans.change(c);

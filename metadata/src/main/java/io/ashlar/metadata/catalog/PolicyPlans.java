@@ -15,7 +15,7 @@ final class PolicyPlans {
     private PolicyPlans() {}
 
     static Plan configure(TablesView tables, Observed observed, Command.ConfigureVolume c) {
-        VolumeRow row = VolumePlans.living(tables, c.volume());
+        VolumeRow row = VolumePlans.existing(tables, c.volume());
         if (row.policy().equals(c.next())) {
             return new Answered(new Answer.Volume(Views.volume(tables, row.id()).orElseThrow()));
         }
@@ -35,7 +35,7 @@ final class PolicyPlans {
                                             : "without encryption"));
         }
         if (!c.next().key().equals(row.policy().key())) {
-            KeyHolders.checkAll(
+            KeyHolders.checkRewrap(
                     tables,
                     observed.reports(),
                     row.policy().key().orElseThrow(),

@@ -26,28 +26,28 @@ import java.util.stream.Collectors;
 final class Problems {
 
     /** Of volumes that are short of mirrors; how many there are is said beside. */
-    private static final int MOST_VOLUMES = 10;
+    private static final int MAX_LISTED_VOLUMES = 10;
 
     /** Fewer are sooner sorted than found. */
     private static final int MANY_VOLUMES = 1000;
 
     /** Of a server that is drained: those that can go make room for the others to be looked at. */
-    private static final int MOST_MIRRORS = 256;
+    private static final int MAX_CHECKED_MIRRORS = 256;
 
     private final TablesView tables;
     private final Observed observed;
-    private final Reach reach;
+    private final Availability availability;
     private final Health health;
 
     Problems(TablesView tables, Observed observed) {
         this.tables = tables;
         this.observed = observed;
-        this.reach = new Reach(tables, observed.cutOff());
-        this.health = new Health(tables, reach);
+        this.availability = new Availability(tables, observed.cutOff());
+        this.health = new Health(tables, availability);
     }
 
-    Reach reach() {
-        return reach;
+    Availability availability() {
+        return availability;
     }
 
     /** Of volumes with fewer mirrors than they should have, the first few by their names. */
@@ -58,7 +58,7 @@ final class Problems {
                         : degraded.stream()
                                 .map(id -> tables.volumes().get(id).orElseThrow())
                                 .sorted(Comparator.comparing(VolumeRow::name))
-                                .limit(MOST_VOLUMES)
+                                .limit(MAX_LISTED_VOLUMES)
                                 .toList();
         return first.stream().map(this::degraded).toList();
     }
@@ -67,11 +67,11 @@ final class Problems {
     private List<VolumeRow> firstOfMany(Set<VolumeId> degraded) {
         List<VolumeRow> found = new ArrayList<>();
         List<Map.Entry<String, VolumeId>> names = tables.names().page("", "~", MANY_VOLUMES);
-        while (!names.isEmpty() && found.size() < MOST_VOLUMES) {
+        while (!names.isEmpty() && found.size() < MAX_LISTED_VOLUMES) {
             names.stream()
                     .map(Map.Entry::getValue)
                     .filter(degraded::contains)
-                    .limit(MOST_VOLUMES - found.size())
+                    .limit(MAX_LISTED_VOLUMES - found.size())
                     .forEach(id -> found.add(tables.volumes().get(id).orElseThrow()));
             String next = names.getLast().getKey() + '\0';
             names = tables.names().page(next, "~", MANY_VOLUMES);
@@ -213,7 +213,7 @@ final class Problems {
                 example = example.or(() -> Optional.of(volume));
             }
         }
-        String mirrors = (placed.size() == MOST_MIRRORS ? "at least " : "") + stuck;
+        String mirrors = (placed.size() == MAX_CHECKED_MIRRORS ? "at least " : "") + stuck;
         return example.map(volume -> {
             int wanted = volume.policy().mirrors();
             boolean few = placement.usable().size() < wanted;
@@ -249,7 +249,7 @@ final class Problems {
                         .page(
                                 DeviceMirror.first(device.id()),
                                 DeviceMirror.last(device.id()),
-                                MOST_MIRRORS - placed.size())
+                                MAX_CHECKED_MIRRORS - placed.size())
                         .forEach(row -> placed.add(row.getValue()));
             }
         }

@@ -16,20 +16,20 @@ import java.util.Optional;
 /** Plans who may use a volume. */
 final class PublicationPlans {
 
-    private static final int LONGEST_NAME = 256;
+    private static final int MAX_NODE_NAME = 256;
 
     private PublicationPlans() {}
 
     static Plan publish(TablesView tables, Observed observed, Command.PublishVolume c) {
         VolumeRow volume = SnapshotPlans.volume(tables, c.volume());
-        if (c.node().isEmpty() || c.node().length() > LONGEST_NAME) {
+        if (c.node().isEmpty() || c.node().length() > MAX_NODE_NAME) {
             throw new Refusal(
-                    ErrorCode.INVALID, "a node's name has 1 to " + LONGEST_NAME + " characters");
+                    ErrorCode.INVALID, "a node's name has 1 to " + MAX_NODE_NAME + " characters");
         }
         Publications now = volume.publications();
-        Optional<Publication> there = now.of(c.node());
-        if (there.isPresent()) {
-            return again(tables, volume, there.get(), c);
+        Optional<Publication> existing = now.of(c.node());
+        if (existing.isPresent()) {
+            return repeated(tables, volume, existing.get(), c);
         }
         now.rows().stream()
                 .filter(other -> !c.shared() || !other.shared())
@@ -53,34 +53,34 @@ final class PublicationPlans {
                         volume.id(), now.with(c.node(), c.readOnly(), c.shared())));
     }
 
-    private static Plan again(
-            TablesView tables, VolumeRow volume, Publication there, Command.PublishVolume c) {
-        if (there.readOnly() != c.readOnly() || there.shared() != c.shared()) {
+    private static Plan repeated(
+            TablesView tables, VolumeRow volume, Publication existing, Command.PublishVolume c) {
+        if (existing.readOnly() != c.readOnly() || existing.shared() != c.shared()) {
             throw new Refusal(
                     ErrorCode.ALREADY_EXISTS,
                     "volume '%s' is published to node '%s' already, %s and %s"
                             .formatted(
                                     volume.name(),
                                     c.node(),
-                                    there.readOnly() ? "to read" : "to write",
-                                    there.shared() ? "with others" : "alone"));
+                                    existing.readOnly() ? "to read" : "to write",
+                                    existing.shared() ? "with others" : "alone"));
         }
-        return shown(tables, volume);
+        return unchanged(tables, volume);
     }
 
-    private static Plan shown(TablesView tables, VolumeRow volume) {
+    private static Plan unchanged(TablesView tables, VolumeRow volume) {
         return new Answered(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
     }
 
     static Plan unpublish(TablesView tables, Command.UnpublishVolume c) {
         VolumeRow volume = SnapshotPlans.volume(tables, c.volume());
         Publications now = volume.publications();
-        boolean there =
+        boolean existing =
                 now.rows().stream()
                         .filter(row -> c.node().isEmpty() || c.node().equals(row.node()))
                         .anyMatch(row -> c.number() == 0 || c.number() == row.number());
-        if (!there) {
-            return shown(tables, volume);
+        if (!existing) {
+            return unchanged(tables, volume);
         }
         return new Proposed(
                 new Event.VolumePublished(

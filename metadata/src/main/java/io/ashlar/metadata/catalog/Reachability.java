@@ -26,28 +26,28 @@ import java.util.stream.Collectors;
  */
 public final class Reachability {
 
-    private record Said(long nonce, ServerReport report) {}
+    private record LastReport(long nonce, ServerReport report) {}
 
-    private final Map<ServerId, Said> said = new HashMap<>();
+    private final Map<ServerId, LastReport> lastReports = new HashMap<>();
 
     /** Knows nothing. */
     public Reachability() {}
 
     /** A new leadership begins: what the last leader was told is not known here. */
     public synchronized void restart() {
-        said.clear();
+        lastReports.clear();
     }
 
     /** Counts a heartbeat. */
     public synchronized void heard(Query.Heartbeat heartbeat) {
-        said.put(heartbeat.server(), new Said(heartbeat.nonce(), heartbeat.report()));
+        lastReports.put(heartbeat.server(), new LastReport(heartbeat.nonce(), heartbeat.report()));
     }
 
     /** What the processes that are alive have said last. */
     public synchronized Map<ServerId, ServerReport> reports(TablesView tables) {
         Map<ServerId, ServerReport> reports = new HashMap<>();
         for (ServerRow row : tables.servers().rows()) {
-            Optional.ofNullable(said.get(row.id()))
+            Optional.ofNullable(lastReports.get(row.id()))
                     .filter(s -> row.state() == ServerState.ALIVE && s.nonce == row.nonce())
                     .ifPresent(s -> reports.put(row.id(), current(tables, s.report)));
         }
@@ -78,7 +78,7 @@ public final class Reachability {
 
     /** The living servers that are cut off from too many of the others. */
     public static Set<ServerId> cutOff(TablesView tables, Map<ServerId, ServerReport> reports) {
-        Map<ServerId, Set<ServerId>> apart = apart(reports);
+        Map<ServerId, Set<ServerId>> apart = disconnectedPairs(reports);
         if (apart.isEmpty()) {
             return Set.of();
         }
@@ -87,14 +87,14 @@ public final class Reachability {
                 .filter(row -> row.state() == ServerState.ALIVE)
                 .forEach(row -> together.add(row.id()));
         Set<ServerId> cutOff = new TreeSet<>();
-        ToLongFunction<ServerId> strangers =
+        ToLongFunction<ServerId> disconnected =
                 s -> apart.getOrDefault(s, Set.of()).stream().filter(together::contains).count();
         while (true) {
             Optional<ServerId> worst =
                     together.stream()
-                            .filter(s -> 2 * strangers.applyAsLong(s) > together.size() - 1)
+                            .filter(s -> 2 * disconnected.applyAsLong(s) > together.size() - 1)
                             .max(
-                                    Comparator.comparingLong(strangers)
+                                    Comparator.comparingLong(disconnected)
                                             .thenComparingLong(s -> missedBy(s, together, reports))
                                             .thenComparing(Comparator.naturalOrder()));
             if (worst.isEmpty()) {
@@ -113,7 +113,7 @@ public final class Reachability {
     }
 
     /** From which others each server is apart, in either direction. */
-    private static Map<ServerId, Set<ServerId>> apart(Map<ServerId, ServerReport> reports) {
+    private static Map<ServerId, Set<ServerId>> disconnectedPairs(Map<ServerId, ServerReport> reports) {
         Map<ServerId, Set<ServerId>> apart = new HashMap<>();
         reports.forEach((from, report) -> {
             for (ServerReport.Unreached to : report.unreached()) {

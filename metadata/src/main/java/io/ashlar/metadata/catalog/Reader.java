@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 public final class Reader {
 
     /** In one answer. */
-    private static final int MOST_NEWS = 1000;
+    private static final int MAX_CLUSTER_EVENTS = 1000;
 
     private Reader() {}
 
@@ -52,12 +52,12 @@ public final class Reader {
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);
             case Query.ListInSyncMirrors q -> RollbackPlans.list(tables, q);
             case Query.ListNeglected(ServerId server) ->
-                    new Answer.Volumes(Neglect.of(tables, group.observed(), server));
+                    new Answer.Volumes(CoordinatorWork.needingCoordinator(tables, group.observed(), server));
             case Query.WantHandover wanted -> Handovers.plan(tables, group.observed(), wanted);
             case Query.WantReconnect wanted ->
                     Reconnects.plan(tables, group.observed().reports(), wanted);
             case Query.ListReplanned(ServerId server) ->
-                    new Answer.Volumes(Neglect.replanned(tables, server));
+                    new Answer.Volumes(CoordinatorWork.replanned(tables, server));
             case Query.ReadNews q -> news(tables, q);
             case Query.CopyTables _ -> {
                 List<TableRow> rows = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class Reader {
                         List.of(),
                         copyShare(tables),
                         warning,
-                        Neglect.toCut(tables, h.server()),
+                        CoordinatorWork.withPlannedSnapshots(tables, h.server()),
                         List.of());
             }
         };
@@ -119,7 +119,7 @@ public final class Reader {
     private static Answer news(TablesView tables, Query.ReadNews q) {
         NewsRange range = tables.newsRange();
         long from = Math.max(range.first(), q.from() < 0 ? range.next() + q.from() : q.from());
-        int most = Math.clamp(q.most(), 0, MOST_NEWS);
+        int most = Math.clamp(q.most(), 0, MAX_CLUSTER_EVENTS);
         List<NewsRow> rows = new ArrayList<>();
         for (long i = from; i < range.next() && rows.size() < most; i++) {
             rows.add(tables.news().get(i).orElseThrow());
@@ -151,7 +151,7 @@ public final class Reader {
         }
         List<ServerRow> servers = tables.servers().rows();
         Problems problems = new Problems(tables, group.observed());
-        Shortage shortage = Shortage.of(tables, problems.reach().missing());
+        Shortage shortage = Shortage.of(tables, problems.availability().missing());
         return new Answer.Status(
                 cluster.get(),
                 group.peers(),

@@ -25,11 +25,11 @@ import java.util.Optional;
 public final class Reconnects {
 
     /** Since it was last asked for. */
-    private static final long TERM = Duration.ofSeconds(10).toNanos();
+    private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private record Wanted(VolumeId volume, long at) {}
+    private record Request(VolumeId volume, long at) {}
 
-    private final Map<Long, Wanted> wanted = new HashMap<>();
+    private final Map<Long, Request> wanted = new HashMap<>();
 
     /** Nothing is wanted. */
     public Reconnects() {}
@@ -55,12 +55,12 @@ public final class Reconnects {
 
     /** Servers are to be told for a while. */
     public void want(Answer.Reconnect reconnect, long now) {
-        wanted.put(reconnect.number(), new Wanted(reconnect.volume(), now));
+        wanted.put(reconnect.number(), new Request(reconnect.volume(), now));
     }
 
     /** What to tell every server now. */
     public List<Answer.Reconnect> current(long now) {
-        wanted.values().removeIf(w -> now - w.at() > TERM);
+        wanted.values().removeIf(w -> now - w.at() > REQUEST_TIMEOUT_NANOS);
         return wanted.entrySet().stream()
                 .map(w -> new Answer.Reconnect(w.getValue().volume(), w.getKey(), List.of()))
                 .toList();

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 final class RemovalPlans {
 
-    private static final int MOST_NAMED = 3;
+    private static final int MAX_NAMED = 3;
 
     private RemovalPlans() {}
 
@@ -71,7 +71,7 @@ final class RemovalPlans {
     }
 
     private static void refuseIfNeeded(TablesView tables, String what, Set<DeviceId> devices) {
-        if (devices.stream().noneMatch(device -> Removals.holdsMirrors(tables, device))) {
+        if (devices.stream().noneMatch(device -> RemovalChanges.holdsMirrors(tables, device))) {
             return;
         }
         Set<String> volumes = new TreeSet<>();
@@ -100,8 +100,8 @@ final class RemovalPlans {
     }
 
     private static String named(Set<String> volumes) {
-        String first = volumes.stream().limit(MOST_NAMED).collect(Collectors.joining(", "));
-        int more = volumes.size() - MOST_NAMED;
+        String first = volumes.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
+        int more = volumes.size() - MAX_NAMED;
         return more > 0 ? first + " and " + more + " more" : first;
     }
 }

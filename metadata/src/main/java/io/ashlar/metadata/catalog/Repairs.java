@@ -37,13 +37,13 @@ import java.util.function.Function;
 public final class Repairs {
 
     /** Bounds what one look puts into the log. */
-    private static final int PLANS_AT_ONCE = 64;
+    private static final int MAX_PLANS_PER_PASS = 64;
 
     /** An extent has at most so many times the mirrors that it should have, gone ones included. */
-    private static final int MOST_PER_WANTED = 2;
+    private static final int MAX_MIRROR_FACTOR = 2;
 
     /** Of those that are unsettled, and of those on devices that are to be left: bounds a look. */
-    private static final int EXTENTS_AT_ONCE = 256;
+    private static final int MAX_EXTENTS_PER_PASS = 256;
 
     private static final ExtentId FIRST = new ExtentId(1);
     private static final ExtentId LAST = new ExtentId(Long.MAX_VALUE);
@@ -82,15 +82,15 @@ public final class Repairs {
         outages.watch(tables, cutOff, now);
         Set<DeviceId> leaving = leaving(tables, now, grace);
         List<Map.Entry<ExtentId, VolumeId>> unsettled =
-                tables.unsettled().page(next, LAST, EXTENTS_AT_ONCE);
+                tables.unsettled().page(next, LAST, MAX_EXTENTS_PER_PASS);
         if (leaving.isEmpty() && unsettled.isEmpty()) {
             next = FIRST;
             return List.of();
         }
-        Look look = new Look(tables, Placement.over(tables, cutOff), leaving);
-        next = look.at(unsettled, EXTENTS_AT_ONCE, Map.Entry::getKey).orElse(FIRST);
+        Pass pass = new Pass(tables, Placement.over(tables, cutOff), leaving);
+        next = pass.at(unsettled, MAX_EXTENTS_PER_PASS, Map.Entry::getKey).orElse(FIRST);
         nextOn.keySet().retainAll(leaving);
-        int most = Math.max(2, EXTENTS_AT_ONCE / Math.max(1, leaving.size()));
+        int most = Math.max(2, MAX_EXTENTS_PER_PASS / Math.max(1, leaving.size()));
         for (DeviceId device : leaving) {
             DeviceMirror first = DeviceMirror.first(device);
             List<Map.Entry<DeviceMirror, VolumeExtent>> placed =
@@ -99,19 +99,19 @@ public final class Repairs {
                                     nextOn.getOrDefault(device, first),
                                     DeviceMirror.last(device),
                                     most);
-            nextOn.put(device, look.at(placed, most, row -> row.getValue().extent()).orElse(first));
+            nextOn.put(device, pass.at(placed, most, row -> row.getValue().extent()).orElse(first));
         }
-        return look.due;
+        return pass.due;
     }
 
-    private static final class Look {
+    private static final class Pass {
         private final TablesView tables;
         private final Placement placement;
         private final Set<DeviceId> leaving;
         private final Set<ExtentId> seen = new HashSet<>();
         private final List<Command> due = new ArrayList<>();
 
-        Look(TablesView tables, Placement placement, Set<DeviceId> leaving) {
+        Pass(TablesView tables, Placement placement, Set<DeviceId> leaving) {
             this.tables = tables;
             this.placement = placement;
             this.leaving = leaving;
@@ -126,7 +126,7 @@ public final class Repairs {
         <K, V> Optional<K> at(
                 List<Map.Entry<K, V>> rows, int most, Function<Map.Entry<K, V>, ExtentId> extent) {
             for (Map.Entry<K, V> row : rows) {
-                if (due.size() == PLANS_AT_ONCE) {
+                if (due.size() == MAX_PLANS_PER_PASS) {
                     return Optional.of(row.getKey());
                 }
                 if (seen.add(extent.apply(row))) {
@@ -177,13 +177,13 @@ public final class Repairs {
         retireSurplus(row, wanted, staying, retiring);
         List<MirrorId> kept = new ArrayList<>(row.mirrors());
         // While members do not answer, an operator may need any other, however old it is (P6).
-        List<MirrorId> answering =
-                row.current().stream().filter(m -> Overrides.withinReach(tables, m)).toList();
-        if (answering.stream().filter(staying::contains).count() >= wanted) {
+        List<MirrorId> online =
+                row.current().stream().filter(m -> OverrideChanges.isOnline(tables, m)).toList();
+        if (online.stream().filter(staying::contains).count() >= wanted) {
             kept.removeIf(m -> retiring.contains(m) && !row.inSync().contains(m));
-        } else if (!answering.isEmpty()
+        } else if (!online.isEmpty()
                 && staying.size() < wanted
-                && kept.size() >= MOST_PER_WANTED * wanted) {
+                && kept.size() >= MAX_MIRROR_FACTOR * wanted) {
             // Lost again and again before it was in sync: what is of no use makes room. The oldest
             // one is the last to go: it may have been in sync, and all that an operator has left.
             retiring.stream()
@@ -193,15 +193,15 @@ public final class Repairs {
         }
         retiring.retainAll(kept);
         Optional<DeviceId> addOn =
-                staying.size() < wanted && kept.size() < MOST_PER_WANTED * wanted
+                staying.size() < wanted && kept.size() < MAX_MIRROR_FACTOR * wanted
                         ? place(tables, placement, staying, volume.extentSize(row.index()))
                         : Optional.empty();
         // Nothing retires for which there is no place: it would only stop being brought back.
-        boolean nowhere = staying.size() < wanted && addOn.isEmpty();
-        List<MirrorId> next = nowhere ? List.of() : retiring;
-        boolean stands =
+        boolean unplaceable = staying.size() < wanted && addOn.isEmpty();
+        List<MirrorId> next = unplaceable ? List.of() : retiring;
+        boolean unchanged =
                 kept.equals(row.mirrors()) && next.equals(row.retiring()) && addOn.isEmpty();
-        return stands
+        return unchanged
                 ? Optional.empty()
                 : Optional.of(
                         new Command.PlanMirrors(row.id(), row.planVersion(), kept, next, addOn));

@@ -52,7 +52,7 @@ final class ScheduleChanges {
             for (SnapshotRow row : own) {
                 // One that is planned may have gone with another of its group.
                 if (!row.deleted() && tables.snapshots().get(row.key()).isPresent()) {
-                    Heritage.delete(tables, row);
+                    CloneReferences.delete(tables, row);
                 }
             }
         }
@@ -88,12 +88,12 @@ final class ScheduleChanges {
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is gone, or nobody's but people's");
         }
-        Heritage.delete(tables, row.get());
+        CloneReferences.delete(tables, row.get());
         return new Applied(new Answer.Done());
     }
 
     /** What became of a schedule's last snapshots; an empty reason says that they are taken. */
-    static void note(Tables tables, SnapshotRow snapshot, String reason) {
+    static void recordResult(Tables tables, SnapshotRow snapshot, String reason) {
         tables.schedules()
                 .get(snapshot.schedule())
                 .filter(row -> !row.failure().equals(reason))

@@ -27,17 +27,17 @@ final class SchedulePlans {
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'");
 
     private static final long DAY = Duration.ofDays(1).toSeconds();
-    private static final long LONGEST = 366 * DAY;
+    private static final long MAX_PERIOD_SECONDS = 366 * DAY;
 
     private SchedulePlans() {}
 
     /** The ids of volumes that are to be captured at one instant. */
     static List<VolumeId> volumes(TablesView tables, List<String> names) {
-        if (names.isEmpty() || names.size() > SnapshotPlans.MOST_TOGETHER) {
+        if (names.isEmpty() || names.size() > SnapshotPlans.MAX_PER_GROUP) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "name 1 to %d volumes, not %d"
-                            .formatted(SnapshotPlans.MOST_TOGETHER, names.size()));
+                            .formatted(SnapshotPlans.MAX_PER_GROUP, names.size()));
         }
         List<VolumeId> volumes =
                 names.stream().map(name -> SnapshotPlans.volume(tables, name).id()).toList();
@@ -49,7 +49,7 @@ final class SchedulePlans {
 
     static Plan set(TablesView tables, Observed observed, Command.SetSchedule c) {
         List<VolumeId> volumes = volumes(tables, c.volumes());
-        if (c.every().seconds() > LONGEST || c.atSeconds() < 0 || c.atSeconds() >= DAY) {
+        if (c.every().seconds() > MAX_PERIOD_SECONDS || c.atSeconds() < 0 || c.atSeconds() >= DAY) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "snapshots are taken every year at least, and begin at a time of a day");
@@ -112,13 +112,13 @@ final class SchedulePlans {
                             .filter(row -> row.volumes().contains(volume))
                             .mapToLong(row -> row.keep() + 1L)
                             .sum();
-            if (others + c.keep() >= SnapshotPlans.MOST) {
+            if (others + c.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
                 throw new Refusal(
                         ErrorCode.INVALID,
                         "volume '%s' can keep %d snapshots of this schedule at most"
                                 .formatted(
                                         Views.name(tables, volume),
-                                        SnapshotPlans.MOST - 1 - others));
+                                        SnapshotPlans.MAX_PER_VOLUME - 1 - others));
             }
         }
     }

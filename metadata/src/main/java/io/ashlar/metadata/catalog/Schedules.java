@@ -30,21 +30,21 @@ import java.util.Set;
 public final class Schedules {
 
     /** So long coordinators have for a snapshot. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration SCHEDULED_TIMEOUT = Duration.ofMinutes(1);
 
     /** Whoever asked for a snapshot by hand has gone away long before. */
-    private static final Duration ABANDONED = Duration.ofMinutes(10);
+    private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(10);
 
     /** Until a device has given a snapshot's space back, and its server has said so. */
-    private static final Duration RETURN_OF_SPACE = Duration.ofSeconds(30);
+    private static final Duration RECLAIM_DELAY = Duration.ofSeconds(30);
 
     /** A device with less free than this part of it, or this many bytes, is about to be full. */
-    private static final int RESERVE = 32;
+    private static final int RESERVE_DIVISOR = 32;
 
-    private static final long MOST_RESERVED = 16L << 30;
+    private static final long MAX_RESERVE_BYTES = 16L << 30;
 
     private final Map<Long, ScheduleRow> settled = new HashMap<>();
-    private final Map<DeviceId, Long> relieved = new HashMap<>();
+    private final Map<DeviceId, Long> reclaimedAt = new HashMap<>();
     private final Map<SnapshotId, Long> planned = new HashMap<>();
 
     /** Nothing is known yet. */
@@ -53,7 +53,7 @@ public final class Schedules {
     /** A new leadership begins: space may be on its way back. */
     public void restart() {
         settled.clear();
-        relieved.clear();
+        reclaimedAt.clear();
         planned.clear();
     }
 
@@ -68,9 +68,9 @@ public final class Schedules {
             TablesView tables, Map<ServerId, ServerReport> reports, long now, long nanos) {
         List<ScheduleRow> schedules = tables.schedules().rows();
         List<Command> due = new ArrayList<>();
-        Set<Long> underWay = underWay(tables, nanos, due);
+        Set<Long> inFlight = inFlight(tables, nanos, due);
         for (ScheduleRow schedule : schedules) {
-            if (underWay.contains(schedule.id())) {
+            if (inFlight.contains(schedule.id())) {
                 continue; // one after the other
             }
             if (schedule.due(now)) {
@@ -83,34 +83,34 @@ public final class Schedules {
                 }
             }
         }
-        makeRoom(tables, reports, nanos, due);
+        reclaimSpace(tables, reports, nanos, due);
         return due;
     }
 
     /** Schedules with a snapshot that is to be taken; one that never is ends, whoever asked. */
-    private Set<Long> underWay(TablesView tables, long nanos, List<Command> due) {
-        Set<Long> underWay = new HashSet<>();
-        Set<SnapshotId> there = new HashSet<>();
+    private Set<Long> inFlight(TablesView tables, long nanos, List<Command> due) {
+        Set<Long> inFlight = new HashSet<>();
+        Set<SnapshotId> found = new HashSet<>();
         tables.planned()
                 .scan((id, volume) -> {
                     SnapshotRow row =
                             tables.snapshots().get(new SnapshotKey(volume, id)).orElseThrow();
-                    there.add(id);
+                    found.add(id);
                     // Since this leader saw it: clocks of others, and its own before, may be wrong.
                     long since = planned.computeIfAbsent(id, _ -> nanos);
-                    boolean byHand = row.schedule() == 0;
-                    boolean first = byHand || underWay.add(row.schedule());
-                    Duration patience = byHand ? ABANDONED : PATIENCE;
-                    if (first && nanos - since > patience.toNanos()) {
+                    boolean manual = row.schedule() == 0;
+                    boolean first = manual || inFlight.add(row.schedule());
+                    Duration timeout = manual ? MANUAL_TIMEOUT : SCHEDULED_TIMEOUT;
+                    if (first && nanos - since > timeout.toNanos()) {
                         due.add(
                                 new Command.GiveUpSnapshot(
                                         volume,
                                         id,
-                                        "this took longer than " + patience.toSeconds() + " s"));
+                                        "this took longer than " + timeout.toSeconds() + " s"));
                     }
                 });
-        planned.keySet().retainAll(there);
-        return underWay;
+        planned.keySet().retainAll(found);
+        return inFlight;
     }
 
     /** Only what a schedule made ends with it. */
@@ -128,20 +128,20 @@ public final class Schedules {
     }
 
     /** Of each device that is about to be full the oldest snapshot goes, and then one waits. */
-    private void makeRoom(
+    private void reclaimSpace(
             TablesView tables, Map<ServerId, ServerReport> reports, long nanos, List<Command> due) {
         for (ServerReport report : reports.values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
                 long reserve =
-                        Math.min(MOST_RESERVED, (space.usedBytes() + space.freeBytes()) / RESERVE);
+                        Math.min(MAX_RESERVE_BYTES, (space.usedBytes() + space.freeBytes()) / RESERVE_DIVISOR);
                 boolean waits =
-                        Optional.ofNullable(relieved.get(space.device()))
-                                .filter(at -> nanos - at < RETURN_OF_SPACE.toNanos())
+                        Optional.ofNullable(reclaimedAt.get(space.device()))
+                                .filter(at -> nanos - at < RECLAIM_DELAY.toNanos())
                                 .isPresent();
                 if (space.freeBytes() < reserve && !waits) {
                     oldest(tables, space.device())
                             .ifPresent(row -> {
-                                relieved.put(space.device(), nanos);
+                                reclaimedAt.put(space.device(), nanos);
                                 due.add(
                                         new Command.ExpireSnapshot(
                                                 row.volume(),
@@ -159,13 +159,13 @@ public final class Schedules {
     }
 
     private static Optional<SnapshotRow> oldest(TablesView tables, DeviceId device) {
-        Set<VolumeId> there = new HashSet<>();
+        Set<VolumeId> found = new HashSet<>();
         tables.placed()
                 .scan(
                         DeviceMirror.first(device),
                         DeviceMirror.last(device),
-                        (_, at) -> there.add(at.volume()));
-        return there.stream()
+                        (_, at) -> found.add(at.volume()));
+        return found.stream()
                 .flatMap(volume -> Views.namedSnapshots(tables, volume).stream())
                 .filter(row -> row.schedule() != 0 && row.taken())
                 .min(

@@ -59,14 +59,14 @@ final class ServerChanges {
     }
 
     static Outcome expired(Tables tables, Event.ServerExpired e) {
-        return turned(tables, e.server(), e.nonce(), ServerState.ALIVE, ServerState.EXPIRED);
+        return changeState(tables, e.server(), e.nonce(), ServerState.ALIVE, ServerState.EXPIRED);
     }
 
     static Outcome returned(Tables tables, Event.ServerReturned e) {
-        return turned(tables, e.server(), e.nonce(), ServerState.EXPIRED, ServerState.ALIVE);
+        return changeState(tables, e.server(), e.nonce(), ServerState.EXPIRED, ServerState.ALIVE);
     }
 
-    private static Outcome turned(
+    private static Outcome changeState(
             Tables tables, ServerId id, long nonce, ServerState from, ServerState to) {
         Optional<ServerRow> row =
                 tables.servers().get(id).filter(r -> r.nonce() == nonce && r.state() == from);

@@ -64,7 +64,7 @@ final class ServerPlans {
                         c.nonce(),
                         known.filter(ServerRow::draining).isPresent());
         List<DeviceRow> devices = devices(tables, c);
-        if (known.equals(Optional.of(row)) && devicesStand(tables, devices)) {
+        if (known.equals(Optional.of(row)) && devicesUnchanged(tables, devices)) {
             return new Answered(new Answer.Registered(cluster));
         }
         OptionalLong previous =
@@ -129,7 +129,7 @@ final class ServerPlans {
         return rows;
     }
 
-    private static boolean devicesStand(TablesView tables, List<DeviceRow> rows) {
+    private static boolean devicesUnchanged(TablesView tables, List<DeviceRow> rows) {
         return rows.stream().allMatch(r -> tables.devices().get(r.id()).equals(Optional.of(r)));
     }
 
@@ -170,7 +170,7 @@ final class ServerPlans {
                 : new Proposed(new Event.ServerExpired(c.server(), c.nonce()));
     }
 
-    static Plan giveBack(TablesView tables, Command.ReturnServer c) {
+    static Plan markReturned(TablesView tables, Command.ReturnServer c) {
         ServerRow row = process(tables, c.server(), c.nonce());
         return row.state() == ServerState.ALIVE
                 ? new Answered(new Answer.Done())

@@ -35,7 +35,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
         tables.unsettled()
                 .scan((id, volume) -> {
                     unsettled.add(id);
-                    count.look(
+                    count.check(
                             tables,
                             tables.volumes().get(volume).orElseThrow(),
                             tables.extents().get(id).orElseThrow(),
@@ -66,26 +66,26 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
         final Set<VolumeId> unavailable = new HashSet<>();
         final Set<VolumeId> deleted = new HashSet<>();
 
-        void look(TablesView tables, VolumeRow volume, ExtentRow row, Set<DeviceId> missing) {
-            int there = 0;
+        void check(TablesView tables, VolumeRow volume, ExtentRow row, Set<DeviceId> missing) {
+            int available = 0;
             for (MirrorId mirror : row.current()) {
                 DeviceId device = tables.locations().get(mirror).orElseThrow().device();
-                there += missing.contains(device) ? 0 : 1;
+                available += missing.contains(device) ? 0 : 1;
             }
             int wanted = volume.policy().mirrors();
-            add(volume.id(), there, wanted);
+            add(volume.id(), available, wanted);
             moving += row.retiring().isEmpty() && row.mirrors().size() == wanted ? 0 : 1;
             if (volume.deleted()) {
                 deleted.add(volume.id());
             }
         }
 
-        void add(VolumeId volume, int there, int wanted) {
-            if (there < wanted) {
+        void add(VolumeId volume, int available, int wanted) {
+            if (available < wanted) {
                 extents++;
                 degraded.add(volume);
             }
-            if (there == 0) {
+            if (available == 0) {
                 unavailable.add(volume);
             }
         }

@@ -42,7 +42,7 @@ final class SnapshotChanges {
         for (SnapshotRow row : planned) {
             tables.snapshots().put(row.key(), row);
             tables.planned().put(row.id(), row.volume());
-            Heritage.enter(tables, row.origin());
+            CloneReferences.acquire(tables, row.origin());
         }
     }
 
@@ -65,18 +65,18 @@ final class SnapshotChanges {
                         .filter(lease -> lease.epoch() == e.epoch())
                         .flatMap(_ ->
                                 tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())))
-                        .filter(snapshot -> SnapshotGroups.mayBeCut(snapshot, e.epoch()));
+                        .filter(snapshot -> SnapshotGroups.mayRecordPoint(snapshot, e.epoch()));
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
         }
         SnapshotRow sized = e.sizeBytes() == 0 ? row.get() : row.get().withSize(e.sizeBytes());
         SnapshotRow cut = sized.taken(e.cuts());
         if (cut.group().isPresent()) {
-            SnapshotGroups.cut(tables, cut);
+            SnapshotGroups.recordPoint(tables, cut);
         } else {
             tables.snapshots().put(cut.key(), cut);
             tables.planned().remove(e.snapshot());
-            ScheduleChanges.note(tables, cut, "");
+            ScheduleChanges.recordResult(tables, cut, "");
         }
         return new Applied(new Answer.Done());
     }
@@ -87,7 +87,7 @@ final class SnapshotChanges {
         if (row.filter(snapshot -> !snapshot.deleted()).isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is gone");
         }
-        Heritage.delete(tables, row.get());
+        CloneReferences.delete(tables, row.get());
         return new Applied(new Answer.Done());
     }
 

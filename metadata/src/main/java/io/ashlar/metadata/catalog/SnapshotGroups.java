@@ -54,7 +54,7 @@ final class SnapshotGroups {
     }
 
     /** A snapshot that is planned with the others of its group, or alone. */
-    static List<SnapshotRow> withOthers(TablesView tables, SnapshotRow row) {
+    static List<SnapshotRow> withGroup(TablesView tables, SnapshotRow row) {
         return row.taken() || row.group().isEmpty()
                 ? List.of(row)
                 : planned(tables, row.group().get().first());
@@ -87,7 +87,7 @@ final class SnapshotGroups {
         if (group.epoch() == c.epoch() && group.stage().compareTo(c.stage()) >= 0) {
             return new Answered(answer(tables, group.first())); // a repetition
         }
-        if (!follows(tables, row, c.epoch(), c.stage())) {
+        if (!canAdvance(tables, row, c.epoch(), c.stage())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "snapshot %s is %s in epoch %d, and cannot be %s in epoch %d"
@@ -103,7 +103,7 @@ final class SnapshotGroups {
     }
 
     /** Whether a coordinator can be as far as this: only who was ready holds, and only once. */
-    private static boolean follows(TablesView tables, SnapshotRow row, long epoch, Stage next) {
+    private static boolean canAdvance(TablesView tables, SnapshotRow row, long epoch, Stage next) {
         SnapshotGroup group = row.group().orElseThrow();
         boolean ready = group.stage() == Stage.READY;
         boolean leased =
@@ -125,7 +125,7 @@ final class SnapshotGroups {
             return new Answered(new Answer.Done());
         }
         String missing =
-                withOthers(tables, row.get()).stream()
+                withGroup(tables, row.get()).stream()
                         .filter(other -> other.group().isPresent())
                         .filter(other -> isBehind(other.group().get()))
                         .map(other -> tables.volumes().get(other.volume()).orElseThrow())
@@ -156,7 +156,7 @@ final class SnapshotGroups {
         Optional<SnapshotRow> row =
                 planned(tables, e.volume(), e.snapshot())
                         .filter(planned -> planned.group().isPresent())
-                        .filter(planned -> follows(tables, planned, e.epoch(), e.stage()));
+                        .filter(planned -> canAdvance(tables, planned, e.epoch(), e.stage()));
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
         }
@@ -166,7 +166,7 @@ final class SnapshotGroups {
     }
 
     /** Whether a snapshot may be cut: one of a group only while its coordinator holds. */
-    static boolean mayBeCut(SnapshotRow row, long epoch) {
+    static boolean mayRecordPoint(SnapshotRow row, long epoch) {
         return row.cuts().isEmpty()
                 && row.group()
                         .map(of -> of.stage() == Stage.HOLDING && of.epoch() == epoch)
@@ -174,12 +174,12 @@ final class SnapshotGroups {
     }
 
     /** One of a group is cut; with the last of them all are taken. */
-    static void cut(Tables tables, SnapshotRow row) {
+    static void recordPoint(Tables tables, SnapshotRow row) {
         SnapshotGroup group = row.group().orElseThrow();
         tables.snapshots().put(row.key(), row.inGroup(group.at(Stage.CUT, group.epoch())));
         List<SnapshotRow> all = planned(tables, group.first());
         if (all.stream().allMatch(each -> !each.cuts().isEmpty())) {
-            ScheduleChanges.note(tables, row, "");
+            ScheduleChanges.recordResult(tables, row, "");
             for (SnapshotRow each : all) {
                 SnapshotGroup of = each.group().orElseThrow();
                 tables.snapshots().put(each.key(), each.inGroup(of.at(Stage.TAKEN, of.epoch())));
@@ -193,8 +193,8 @@ final class SnapshotGroups {
         if (row.isEmpty()) {
             return new Stale("snapshot " + e.snapshot() + " is not planned any more");
         }
-        ScheduleChanges.note(tables, row.get(), e.reason());
-        Heritage.delete(tables, row.get());
+        ScheduleChanges.recordResult(tables, row.get(), e.reason());
+        CloneReferences.delete(tables, row.get());
         return new Applied(new Answer.Done());
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 final class SnapshotLists {
 
     /** So many rows are in memory at once besides those that are asked for. */
-    private static final int LOOK = 1000;
+    private static final int PAGE_ROWS = 1000;
 
     private static final SnapshotKey FIRST = SnapshotKey.first(new VolumeId(1));
     private static final SnapshotKey LAST = SnapshotKey.last(new VolumeId(Long.MAX_VALUE));
@@ -27,7 +27,7 @@ final class SnapshotLists {
         SnapshotKey from = q.after().map(SnapshotKey::next).orElse(FIRST);
         while (true) {
             List<Map.Entry<SnapshotKey, SnapshotRow>> rows =
-                    tables.snapshots().page(from, LAST, LOOK);
+                    tables.snapshots().page(from, LAST, PAGE_ROWS);
             for (Map.Entry<SnapshotKey, SnapshotRow> entry : rows) {
                 SnapshotRow row = entry.getValue();
                 if (!row.deleted() && (q.name().isEmpty() || q.name().equals(row.name()))) {
@@ -37,7 +37,7 @@ final class SnapshotLists {
                     return new Answer.Snapshots(found);
                 }
             }
-            if (rows.size() < LOOK) {
+            if (rows.size() < PAGE_ROWS) {
                 return new Answer.Snapshots(found);
             }
             from = rows.getLast().getKey().next();

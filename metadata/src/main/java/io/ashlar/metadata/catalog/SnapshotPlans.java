@@ -27,20 +27,20 @@ import java.util.Optional;
 final class SnapshotPlans {
 
     /** Of one volume: bounds what every answer with its view carries. */
-    static final int MOST = 250;
+    static final int MAX_PER_VOLUME = 250;
 
     /** With one request: bounds one event. */
-    static final int MOST_AT_ONCE = 1000;
+    static final int MAX_PER_REQUEST = 1000;
 
     /** Of several volumes at one instant: all wait for the slowest. */
-    static final int MOST_TOGETHER = 100;
+    static final int MAX_PER_GROUP = 100;
 
     private SnapshotPlans() {}
 
     static Plan plan(TablesView tables, Observed observed, Command.PlanSnapshots c) {
         Optional<VolumeId> made = tables.requests().get(c.request());
         if (made.isPresent()) {
-            return new Answered(asPlanned(tables, c, made.get().value()));
+            return new Answered(repeated(tables, c, made.get().value()));
         }
         return new Proposed(
                 new Event.SnapshotsPlanned(
@@ -56,7 +56,7 @@ final class SnapshotPlans {
             List<Command.WantedSnapshot> snapshots,
             long atMillis,
             boolean together) {
-        int most = together ? MOST_TOGETHER : MOST_AT_ONCE;
+        int most = together ? MAX_PER_GROUP : MAX_PER_REQUEST;
         if (snapshots.isEmpty() || snapshots.size() > most) {
             throw new Refusal(
                     ErrorCode.INVALID,
@@ -70,14 +70,14 @@ final class SnapshotPlans {
             List<SnapshotRow> others = new ArrayList<>(Views.snapshots(tables, volume.id()));
             int before = others.size();
             others.removeIf(SnapshotRow::deleted);
-            int nameless = before - others.size();
+            int deleted = before - others.size();
             for (SnapshotRow row : rows) {
                 if (row.volume().equals(volume.id())) {
-                    checkApart(volume, together);
+                    refuseDuplicateInGroup(volume, together);
                     others.add(row);
                 }
             }
-            checkFree(volume, wanted.name(), others, nameless);
+            checkFree(volume, wanted.name(), others, deleted);
             rows.add(
                     new SnapshotRow(
                                     new SnapshotId(next + rows.size()),
@@ -99,7 +99,7 @@ final class SnapshotPlans {
         return rows.stream().map(row -> row.inGroup(group)).toList();
     }
 
-    private static void checkApart(VolumeRow volume, boolean together) {
+    private static void refuseDuplicateInGroup(VolumeRow volume, boolean together) {
         if (together) {
             throw new Refusal(
                     ErrorCode.INVALID,
@@ -109,7 +109,7 @@ final class SnapshotPlans {
     }
 
     /** What a request made that comes again; ids in a row from the first. */
-    private static Answer asPlanned(TablesView tables, Command.PlanSnapshots c, long first) {
+    private static Answer repeated(TablesView tables, Command.PlanSnapshots c, long first) {
         List<SnapshotRow> rows = new ArrayList<>();
         for (Command.WantedSnapshot wanted : c.snapshots()) {
             SnapshotId id = new SnapshotId(first + rows.size());
@@ -137,21 +137,21 @@ final class SnapshotPlans {
     }
 
     private static void checkFree(
-            VolumeRow volume, String name, List<SnapshotRow> others, int nameless) {
+            VolumeRow volume, String name, List<SnapshotRow> others, int deleted) {
         if (others.stream().anyMatch(row -> row.name().equals(name))) {
             throw new Refusal(
                     ErrorCode.ALREADY_EXISTS,
                     "snapshot '%s@%s' exists; choose another name or delete it first"
                             .formatted(volume.name(), name));
         }
-        int all = others.size() + nameless;
-        if (all >= MOST && others.isEmpty()) {
+        int all = others.size() + deleted;
+        if (all >= MAX_PER_VOLUME && others.isEmpty()) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "clones still copy from %d deleted snapshots of volume '%s', which is the most: try again later"
                             .formatted(all, volume.name()));
         }
-        if (all >= MOST) {
+        if (all >= MAX_PER_VOLUME) {
             throw new Refusal(
                     ErrorCode.INVALID,
                     "volume '%s' has %d snapshots, which is the most: delete one first, for example '%s@%s', the oldest"
@@ -206,7 +206,7 @@ final class SnapshotPlans {
             return new Answered(new Answer.Done());
         }
         VolumeRow volume = tables.volumes().get(c.volume()).orElseThrow();
-        if (!SnapshotGroups.mayBeCut(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
+        if (!SnapshotGroups.mayRecordPoint(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
                     "snapshot '%s@%s' is not what was cut in epoch %d"

@@ -29,10 +29,10 @@ final class VolumeChanges {
                 || tables.requests().get(e.request()).isPresent()) {
             return new Stale("volume '" + volume.name() + "' was made meanwhile");
         }
-        if (!Removals.allThere(tables, e.locations())) {
+        if (!RemovalChanges.allDevicesExist(tables, e.locations())) {
             return new Stale("a device for volume '" + volume.name() + "' was removed meanwhile");
         }
-        if (!volume.origin().map(from -> Heritage.open(tables, from)).orElse(true)) {
+        if (!volume.origin().map(from -> CloneReferences.canClone(tables, from)).orElse(true)) {
             return new Stale("the origin of volume '" + volume.name() + "' was deleted meanwhile");
         }
         tables.putCluster(
@@ -42,7 +42,7 @@ final class VolumeChanges {
         tables.names().put(volume.name(), volume.id());
         tables.volumes().put(volume.id(), volume);
         put(tables, volume, e.extents(), e.locations());
-        Heritage.enter(tables, volume.origin());
+        CloneReferences.acquire(tables, volume.origin());
         return new Applied(new Answer.Volume(Views.volume(tables, volume.id()).orElseThrow()));
     }
 
@@ -65,7 +65,7 @@ final class VolumeChanges {
                         .filter(v -> !v.deleted() && v.sizeBytes() == e.expectedBytes());
         if (row.isEmpty()
                 || !tables.cluster().next().equals(e.expected())
-                || !Removals.allThere(tables, e.locations())) {
+                || !RemovalChanges.allDevicesExist(tables, e.locations())) {
             return new Stale("volume " + e.volume() + ", the counters or a device for it moved on");
         }
         VolumeRow before = row.get();
@@ -123,7 +123,7 @@ final class VolumeChanges {
         if (!e.snapshots() && !Views.keptSnapshots(tables, volume.id()).isEmpty()) {
             return new Stale("volume " + e.volume() + " got a snapshot meanwhile");
         }
-        Heritage.delete(tables, volume);
+        CloneReferences.delete(tables, volume);
         return new Applied(new Answer.Done());
     }
 

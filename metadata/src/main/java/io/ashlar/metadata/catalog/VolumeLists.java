@@ -32,13 +32,13 @@ final class VolumeLists {
         Optional<Health> health =
                 q.health() || wanted.state().isPresent()
                         ? Optional.of(
-                                new Health(tables, new Reach(tables, group.observed().cutOff())))
+                                new Health(tables, new Availability(tables, group.observed().cutOff())))
                         : Optional.empty();
         int most = wanted.most() == 0 ? Integer.MAX_VALUE : wanted.most();
-        int looked = wanted.most() == 0 ? Integer.MAX_VALUE : VolumePages.PAGE;
+        int scanLimit = wanted.most() == 0 ? Integer.MAX_VALUE : VolumePages.PAGE;
         List<VolumeRow> volumes = new ArrayList<>();
         List<VolumeHealth> healths = new ArrayList<>();
-        List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, looked);
+        List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, scanLimit);
         for (int i = 0; i < names.size(); i++) {
             VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
             Optional<VolumeHealth> found = health.map(h -> h.of(volume));
@@ -46,12 +46,12 @@ final class VolumeLists {
                 volumes.add(volume);
                 found.ifPresent(healths::add);
             }
-            if (volumes.size() == most && (i + 1 < names.size() || names.size() == looked)) {
+            if (volumes.size() == most && (i + 1 < names.size() || names.size() == scanLimit)) {
                 return new Answer.Volumes(volumes, healths, volume.name());
             }
         }
         return new Answer.Volumes(
-                volumes, healths, names.size() == looked ? names.getLast().getKey() : "");
+                volumes, healths, names.size() == scanLimit ? names.getLast().getKey() : "");
     }
 
     private static String first(VolumeSelection wanted) {

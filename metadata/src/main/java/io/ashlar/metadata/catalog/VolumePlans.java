@@ -40,12 +40,12 @@ final class VolumePlans {
     private VolumePlans() {}
 
     static Plan create(TablesView tables, Observed observed, Command.CreateVolume c) {
-        return made(tables, c.request(), c.name())
+        return repeated(tables, c.request(), c.name())
                 .orElseGet(() -> create(tables, observed, c, Optional.empty()));
     }
 
     /** What a request made that comes again. */
-    static Optional<Plan> made(TablesView tables, UUID request, String name) {
+    static Optional<Plan> repeated(TablesView tables, UUID request, String name) {
         return tables.requests()
                 .get(request)
                 .map(id ->
@@ -53,7 +53,7 @@ final class VolumePlans {
                                 Views.volume(tables, id)
                                         .filter(view -> !view.volume().deleted())
                                         .<Answer>map(Answer.Volume::new)
-                                        .orElseGet(() -> endedSince(name))));
+                                        .orElseGet(() -> deletedSince(name))));
     }
 
     /** Of a request that is new. */
@@ -68,20 +68,20 @@ final class VolumePlans {
         if (c.policy().key().isPresent()) {
             SnapshotPlans.checkServers(
                     tables, observed.reports(), ServerReport.ENCRYPTION, "encrypted volumes");
-            KeyHolders.checkAnybody(tables, observed.reports(), c.policy().key().get());
+            KeyHolders.checkAnyServerHas(tables, observed.reports(), c.policy().key().get());
         }
         long extentBytes = extentBytes(c);
         int extents = extents(c.name(), c.sizeBytes(), extentBytes);
         return new Proposed(placed(tables, observed, c, extentBytes, extents, origin));
     }
 
-    private static Answer endedSince(String name) {
+    private static Answer deletedSince(String name) {
         return new Answer.Rejected(
                 ErrorCode.CONFLICT, "volume '" + name + "' was made by this request and deleted");
     }
 
     /** One that has a name. */
-    static VolumeRow living(TablesView tables, VolumeId id) {
+    static VolumeRow existing(TablesView tables, VolumeId id) {
         VolumeRow row = LeasePlans.volume(tables, id);
         if (row.deleted()) {
             throw new Refusal(ErrorCode.NOT_FOUND, "volume '" + row.name() + "' was deleted");
@@ -161,7 +161,7 @@ final class VolumePlans {
                                 c.policy(),
                                 Lease.NEVER)
                         .withOrigin(origin);
-        Placed placed = Placed.from(0, row, next, Placement.over(tables, observed));
+        NewExtents placed = NewExtents.from(0, row, next, Placement.over(tables, observed));
         return new Event.VolumeCreated(
                 c.request(), next, row, placed.extents(), placed.locations());
     }
@@ -183,7 +183,7 @@ final class VolumePlans {
         if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    LeaseRule.held(tables, row) + "; detach its clients there, or force");
+                    LeaseRule.describeHolder(tables, row) + "; detach its clients there, or force");
         }
         if (!c.force() && !row.publications().rows().isEmpty()) {
             throw new Refusal(

@@ -382,7 +382,7 @@ class JobsTest {
         catalog.submit(
                 new Command.PlanSnapshots(
                         new UUID(1, 1),
-                        IntStream.range(0, SnapshotPlans.MOST)
+                        IntStream.range(0, SnapshotPlans.MAX_PER_VOLUME)
                                 .mapToObj(n -> new Command.WantedSnapshot("data", "s" + n))
                                 .toList(),
                         0));

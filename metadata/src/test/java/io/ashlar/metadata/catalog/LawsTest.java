@@ -56,7 +56,7 @@ class LawsTest {
         int missed = 0;
         for (Event event : Drawn.run(tables, seed, COMMANDS)) {
             Applier.apply(replayed, event);
-            Reach reach = new Reach(replayed, Set.of());
+            Availability reach = new Availability(replayed, Set.of());
             Shortage counted = Shortage.of(replayed, reach.missing());
             assertEquals(shortage(replayed, reach), counted);
             missed += counted.extents();
@@ -66,7 +66,7 @@ class LawsTest {
         Same.assertSame(tables, replayed);
     }
 
-    private static Shortage shortage(TablesView tables, Reach reach) {
+    private static Shortage shortage(TablesView tables, Availability reach) {
         int moving = 0;
         int extents = 0;
         Set<VolumeId> degraded = new HashSet<>();
@@ -262,7 +262,7 @@ class LawsTest {
     private static boolean isFree(TablesView tables, Event.VolumeCreated e) {
         return tables.names().get(e.volume().name()).isEmpty()
                 && tables.requests().get(e.request()).isEmpty()
-                && Removals.allThere(tables, e.locations());
+                && RemovalChanges.allDevicesExist(tables, e.locations());
     }
 
     @ParameterizedTest
@@ -305,8 +305,8 @@ class LawsTest {
                 Notice notice = now.notice(server.id());
                 Notice last = before.notice(server.id());
                 assertEquals(
-                        !Neglect.of(tables, Observed.NOTHING, server.id()).isEmpty()
-                                || !Neglect.replanned(tables, server.id()).isEmpty(),
+                        !CoordinatorWork.needingCoordinator(tables, Observed.NOTHING, server.id()).isEmpty()
+                                || !CoordinatorWork.replanned(tables, server.id()).isEmpty(),
                         notice.work());
                 assertEquals(
                         rows.equals(tables.servers().rows()), notice.servers() == last.servers());

@@ -197,6 +197,6 @@ class OverrideTest {
         expire(1);
         expire(3);
         done(override(B, 4));
-        assertEquals(List.of(volume()), Neglect.of(catalog.tables(), Observed.NOTHING, server(2)));
+        assertEquals(List.of(volume()), CoordinatorWork.needingCoordinator(catalog.tables(), Observed.NOTHING, server(2)));
     }
 }

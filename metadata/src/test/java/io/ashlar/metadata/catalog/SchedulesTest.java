@@ -217,7 +217,7 @@ class SchedulesTest {
     void oneThatCannotBeTakenIsSaidOnceAndTheRhythmGoesOn() {
         scheduled("data", 5);
         List<Command.WantedSnapshot> many = new ArrayList<>();
-        for (int i = 0; i < SnapshotPlans.MOST; i++) {
+        for (int i = 0; i < SnapshotPlans.MAX_PER_VOLUME; i++) {
             many.add(new Command.WantedSnapshot("data", "s" + i));
         }
         catalog.submit(new Command.PlanSnapshots(new UUID(1, 1), many, 0));

@@ -208,7 +208,7 @@ class SnapshotGroupsTest {
         assertEquals(ErrorCode.INVALID, refused(plan(2, "data", "data")));
         assertEquals(ErrorCode.NOT_FOUND, refused(plan(2, "data", "none")));
         List<String> many = new ArrayList<>();
-        IntStream.rangeClosed(0, SnapshotPlans.MOST_TOGETHER).forEach(i -> many.add("v" + i));
+        IntStream.rangeClosed(0, SnapshotPlans.MAX_PER_GROUP).forEach(i -> many.add("v" + i));
         assertEquals(ErrorCode.INVALID, refused(plan(2, many.toArray(String[]::new))));
         assertEquals(List.of(false, false), taken());
     }

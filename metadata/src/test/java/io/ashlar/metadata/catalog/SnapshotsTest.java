@@ -186,7 +186,7 @@ class SnapshotsTest {
     @Test
     void aVolumeHasABoundedNumberAndAnotherOnceOneIsDeleted() {
         String[] most =
-                IntStream.range(0, SnapshotPlans.MOST)
+                IntStream.range(0, SnapshotPlans.MAX_PER_VOLUME)
                         .mapToObj(i -> "db@" + i)
                         .toArray(String[]::new);
         planned(1, most);
@@ -195,7 +195,7 @@ class SnapshotsTest {
         assertTrue(answer.message().contains("'db@0'"), answer.message());
         catalog.submit(new Command.DeleteSnapshot("db", "0"));
         planned(2, "db@one-more");
-        assertEquals(SnapshotPlans.MOST, shown("db").size());
+        assertEquals(SnapshotPlans.MAX_PER_VOLUME, shown("db").size());
     }
 
     @Test

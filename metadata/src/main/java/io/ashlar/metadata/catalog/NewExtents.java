@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** New extents of a volume, and where their mirrors are to be. */
-record Placed(List<ExtentRow> extents, List<LocationRow> locations) {
+record NewExtents(List<ExtentRow> extents, List<LocationRow> locations) {
 
     /**
      * Places all extents of a volume from one on.
@@ -19,7 +19,7 @@ record Placed(List<ExtentRow> extents, List<LocationRow> locations) {
      * @param next gives the mirrors their ids; the extents have theirs in the row
      * @throws Refusal if there are too few servers, or too little room on them
      */
-    static Placed from(int from, VolumeRow volume, Counters next, Placement placement) {
+    static NewExtents from(int from, VolumeRow volume, Counters next, Placement placement) {
         int copies = volume.policy().mirrors();
         placement.checkServers(volume.name(), copies);
         List<ExtentRow> extents = new ArrayList<>();
@@ -34,6 +34,6 @@ record Placed(List<ExtentRow> extents, List<LocationRow> locations) {
             }
             extents.add(ExtentRow.born(volume.extents().get(i), volume.id(), i, mirrors));
         }
-        return new Placed(extents, locations);
+        return new NewExtents(extents, locations);
     }
 }

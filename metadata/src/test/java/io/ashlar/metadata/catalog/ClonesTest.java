@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What clones inherit stays as long as they need it, and no longer. */
-class HeritageTest {
+class ClonesTest {
 
     private final Catalog catalog = Cluster.catalog(3);
     private int requests;

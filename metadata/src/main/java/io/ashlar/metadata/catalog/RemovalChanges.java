@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Applies the removal of servers and devices that will not return. */
-final class Removals {
+final class RemovalChanges {
 
-    private Removals() {}
+    private RemovalChanges() {}
 
     static Outcome server(Tables tables, Event.ServerRemoved e) {
         List<DeviceRow> devices =
@@ -81,7 +81,7 @@ final class Removals {
      * Whether all devices are there that an event places mirrors on: one may have been removed
      * since it was planned.
      */
-    static boolean allThere(TablesView tables, List<LocationRow> locations) {
+    static boolean allDevicesExist(TablesView tables, List<LocationRow> locations) {
         return locations.stream().allMatch(l -> tables.devices().get(l.device()).isPresent());
     }
 }

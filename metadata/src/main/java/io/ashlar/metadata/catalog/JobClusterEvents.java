@@ -13,11 +13,11 @@ import java.util.function.Supplier;
  * The rows of {@code ashlar events} for jobs: changed schedules, failures and recoveries. A run
  * that succeeds after one that did adds none.
  */
-final class JobNews {
+final class JobClusterEvents {
     /** A reason may differ in each attempt; later ones show in the job's row only. */
     private static final int REPORTED_FAILURES = 3;
 
-    private JobNews() {}
+    private JobClusterEvents() {}
 
     /** Reads a job before an event; the result compares it afterwards. */
     static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What a group does again and again costs the same however many volumes there are. */
-class AtRestTest {
+class IdleCostTest {
 
     private static final int SERVERS = 3;
     private static final GroupState GROUP =

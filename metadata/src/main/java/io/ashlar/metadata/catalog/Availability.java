@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Which servers and devices answer, looked up once for all mirrors that are on them. */
-final class Reach {
+final class Availability {
 
     private final TablesView tables;
     private final Set<ServerId> servers = new HashSet<>();
@@ -21,7 +21,7 @@ final class Reach {
     /**
      * @param cutOff living servers that others do not reach: they are as good as gone
      */
-    Reach(TablesView tables, Set<ServerId> cutOff) {
+    Availability(TablesView tables, Set<ServerId> cutOff) {
         this.tables = tables;
         for (ServerRow row : tables.servers().rows()) {
             if (row.state() == ServerState.ALIVE && !cutOff.contains(row.id())) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Proves this process with the certificate that was read last. A handshake asks several times, by
  * the name that it got first: the one before the last is kept for those under way.
  */
-final class LatestKey extends X509ExtendedKeyManager {
+final class ReloadableKeyManager extends X509ExtendedKeyManager {
 
     private static final char[] NO_PASSWORD = {};
 
@@ -23,7 +23,7 @@ final class LatestKey extends X509ExtendedKeyManager {
 
     private volatile Keys keys;
 
-    LatestKey(OwnCertificate certificate) {
+    ReloadableKeyManager(OwnCertificate certificate) {
         X509ExtendedKeyManager first = manager(certificate, 0);
         keys = new Keys(0, first, first);
     }

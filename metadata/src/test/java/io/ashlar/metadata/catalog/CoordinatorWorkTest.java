@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A volume whose coordinator on server 1 took out the mirror of server 2. */
-class NeglectTest {
+class CoordinatorWorkTest {
 
     private static final VolumeId VOLUME = new VolumeId(1);
 

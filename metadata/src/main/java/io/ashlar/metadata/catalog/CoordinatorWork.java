@@ -19,43 +19,43 @@ import java.util.stream.Stream;
  * Finds volumes whose mirrors could be brought back or moved, or that an operator's override lets
  * go on, if only somebody coordinated them, or if their coordinator knew.
  */
-final class Neglect {
+final class CoordinatorWork {
 
-    private Neglect() {}
+    private CoordinatorWork() {}
 
     /**
      * Those that {@code server} should look after. One that is cut off looks after nothing, and
      * nobody takes a volume over to bring back what is there.
      */
-    static List<VolumeRow> of(TablesView tables, Observed observed, ServerId server) {
-        Set<VolumeId> cuttable = toCut(tables);
-        Reach reach = new Reach(tables, observed.cutOff());
-        return unsettled(tables, cuttable)
+    static List<VolumeRow> needingCoordinator(TablesView tables, Observed observed, ServerId server) {
+        Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
+        Availability availability = new Availability(tables, observed.cutOff());
+        return unsettled(tables, snapshotting)
                 .filter(volume ->
-                        carer(tables, observed, reach, volume, cuttable)
+                        candidateCoordinator(tables, observed, availability, volume, snapshotting)
                                 .equals(Optional.of(server)))
                 .toList();
     }
 
-    /** The servers for which {@link #of} or {@link #replanned} has a volume. */
-    static Set<ServerId> called(TablesView tables, Observed observed) {
-        Set<VolumeId> cuttable = toCut(tables);
-        Reach reach = new Reach(tables, observed.cutOff());
-        Set<ServerId> called = new HashSet<>();
-        unsettled(tables, cuttable)
+    /** The servers for which {@link #needingCoordinator} or {@link #replanned} has a volume. */
+    static Set<ServerId> serversWithWork(TablesView tables, Observed observed) {
+        Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
+        Availability availability = new Availability(tables, observed.cutOff());
+        Set<ServerId> servers = new HashSet<>();
+        unsettled(tables, snapshotting)
                 .forEach(volume -> {
-                    carer(tables, observed, reach, volume, cuttable).ifPresent(called::add);
+                    candidateCoordinator(tables, observed, availability, volume, snapshotting).ifPresent(servers::add);
                     volume.lease()
                             .holder()
-                            .filter(_ -> isReplanned(tables, volume, cuttable))
-                            .ifPresent(holder -> called.add(holder.server()));
+                            .filter(_ -> isReplanned(tables, volume, snapshotting))
+                            .ifPresent(holder -> servers.add(holder.server()));
                 });
-        return called;
+        return servers;
     }
 
     /** All volumes that anybody may have to look after. */
-    private static Stream<VolumeRow> unsettled(TablesView tables, Set<VolumeId> cuttable) {
-        Set<VolumeId> unsettled = new TreeSet<>(cuttable);
+    private static Stream<VolumeRow> unsettled(TablesView tables, Set<VolumeId> snapshotting) {
+        Set<VolumeId> unsettled = new TreeSet<>(snapshotting);
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
         return unsettled.stream().map(id -> tables.volumes().get(id).orElseThrow());
     }
@@ -65,36 +65,36 @@ final class Neglect {
     }
 
     /** Who should look after the first extent that there is something to do for. */
-    private static Optional<ServerId> carer(
+    private static Optional<ServerId> candidateCoordinator(
             TablesView tables,
             Observed observed,
-            Reach reach,
+            Availability availability,
             VolumeRow volume,
-            Set<VolumeId> cuttable) {
+            Set<VolumeId> snapshotting) {
         if (!uncoordinated(tables, volume)) {
             return Optional.empty();
         }
-        boolean asked = cuttable.contains(volume.id()) || Heritage.toCopy(tables, volume);
+        boolean requested = snapshotting.contains(volume.id()) || CloneReferences.mustCopyFromParent(tables, volume);
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
             // A takeover for a mirror that cannot be copied to would not be the last.
             boolean work =
-                    asked
+                    requested
                             || extent.overridden()
                             || !extent.rolledBack().isEmpty()
                             || retirable(extent, volume)
                             || extent.mirrors().stream()
                                     .filter(mirror -> !extent.inSync().contains(mirror))
-                                    .filter(mirror -> wanted(extent, volume, mirror))
-                                    .anyMatch(reach::has);
+                                    .filter(mirror -> needsResync(extent, volume, mirror))
+                                    .anyMatch(availability::has);
             if (!work) {
                 continue;
             }
             Optional<ServerId> member =
                     extent.current().stream()
-                            .map(mirror -> at(tables, mirror))
-                            .filter(reach::has)
-                            .filter(at -> KeyHolders.serves(observed.reports(), volume, at))
+                            .map(mirror -> serverOf(tables, mirror))
+                            .filter(availability::has)
+                            .filter(at -> KeyHolders.canServe(observed.reports(), volume, at))
                             .min(Comparator.naturalOrder());
             if (member.isPresent()) {
                 return member;
@@ -104,7 +104,7 @@ final class Neglect {
     }
 
     /** One that is to go is brought back only while too few stay. */
-    private static boolean wanted(ExtentRow extent, VolumeRow volume, MirrorId mirror) {
+    private static boolean needsResync(ExtentRow extent, VolumeRow volume, MirrorId mirror) {
         return !extent.retiring().contains(mirror) || extent.staying() < volume.policy().mirrors();
     }
 
@@ -115,13 +115,13 @@ final class Neglect {
     }
 
     /** Volumes of which snapshots are to be taken. */
-    private static Set<VolumeId> toCut(TablesView tables) {
+    private static Set<VolumeId> withPlannedSnapshots(TablesView tables) {
         return new TreeSet<>(tables.planned().rows());
     }
 
     /** Those of them that {@code server} coordinates. */
-    static List<VolumeId> toCut(TablesView tables, ServerId server) {
-        return toCut(tables).stream()
+    static List<VolumeId> withPlannedSnapshots(TablesView tables, ServerId server) {
+        return withPlannedSnapshots(tables).stream()
                 .filter(id -> holds(server, tables.volumes().get(id).orElseThrow()))
                 .toList();
     }
@@ -135,17 +135,17 @@ final class Neglect {
      * which snapshots are to be taken, that are to copy what they inherit, or that were deleted.
      */
     static List<VolumeRow> replanned(TablesView tables, ServerId server) {
-        Set<VolumeId> cuttable = toCut(tables);
-        return unsettled(tables, cuttable)
-                .filter(volume -> holds(server, volume) && isReplanned(tables, volume, cuttable))
+        Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
+        return unsettled(tables, snapshotting)
+                .filter(volume -> holds(server, volume) && isReplanned(tables, volume, snapshotting))
                 .toList();
     }
 
     private static boolean isReplanned(
-            TablesView tables, VolumeRow volume, Set<VolumeId> cuttable) {
+            TablesView tables, VolumeRow volume, Set<VolumeId> snapshotting) {
         return volume.deleted()
-                || Heritage.toCopy(tables, volume)
-                || cuttable.contains(volume.id())
+                || CloneReferences.mustCopyFromParent(tables, volume)
+                || snapshotting.contains(volume.id())
                 || volume.outgrown()
                 || volume.extents().stream().anyMatch(id -> moves(tables, volume, id));
     }
@@ -155,7 +155,7 @@ final class Neglect {
         return !extent.retiring().isEmpty() || extent.mirrors().size() != volume.policy().mirrors();
     }
 
-    private static ServerId at(TablesView tables, MirrorId mirror) {
+    private static ServerId serverOf(TablesView tables, MirrorId mirror) {
         return tables.locations().get(mirror).orElseThrow().server();
     }
 }

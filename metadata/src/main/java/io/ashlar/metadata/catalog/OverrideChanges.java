@@ -18,10 +18,10 @@ import io.ashlar.metadata.table.Tables;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Applies operators' overrides (protocol.md, "Overrides"; P6). */
-final class Overrides {
+/** Applies operators' overrides (protocol.md, "OverrideChanges"; P6). */
+final class OverrideChanges {
 
-    private Overrides() {}
+    private OverrideChanges() {}
 
     static Outcome overridden(Tables tables, Event.Overridden e) {
         OverrideRecord made = e.made();
@@ -37,7 +37,7 @@ final class Overrides {
                 || extent.isEmpty()
                 || made.abandoned().stream()
                         .filter(extent.get().current()::contains)
-                        .anyMatch(mirror -> withinReach(tables, mirror))) {
+                        .anyMatch(mirror -> isOnline(tables, mirror))) {
             return new Stale(
                     "the lease, the set or a server of extent " + e.extent() + " moved on");
         }
@@ -48,7 +48,7 @@ final class Overrides {
     }
 
     /** Whether a mirror's server is alive and its device well: the planner's comparison too. */
-    static boolean withinReach(TablesView tables, MirrorId mirror) {
+    static boolean isOnline(TablesView tables, MirrorId mirror) {
         LocationRow at = tables.locations().get(mirror).orElseThrow();
         boolean alive =
                 tables.servers()

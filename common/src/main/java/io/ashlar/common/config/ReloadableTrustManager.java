@@ -12,11 +12,11 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Believes whom the authority certified that was read last. */
-final class LatestAuthority extends X509ExtendedTrustManager {
+final class ReloadableTrustManager extends X509ExtendedTrustManager {
 
     private volatile X509ExtendedTrustManager latest;
 
-    LatestAuthority(X509ExtendedTrustManager first) {
+    ReloadableTrustManager(X509ExtendedTrustManager first) {
         latest = first;
     }
 

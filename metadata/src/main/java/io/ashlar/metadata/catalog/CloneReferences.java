@@ -16,12 +16,12 @@ import java.util.Optional;
  * Keeps what clones inherit: a snapshot that is deleted, or whose volume is, loses its name only,
  * and goes when its last heir has. With the last snapshot of a deleted volume goes the volume.
  */
-final class Heritage {
+final class CloneReferences {
 
-    private Heritage() {}
+    private CloneReferences() {}
 
     /** Whether there is such an origin to inherit from. */
-    static boolean open(TablesView tables, Origin origin) {
+    static boolean canClone(TablesView tables, Origin origin) {
         return tables.snapshots()
                 .get(origin.key())
                 .filter(row -> row.taken() && !row.deleted())
@@ -29,7 +29,7 @@ final class Heritage {
     }
 
     /** There is one heir more. */
-    static void enter(Tables tables, Optional<Origin> origin) {
+    static void acquire(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().get(from.key()).orElseThrow();
             tables.snapshots().put(row.key(), row.withHeirs(row.heirs() + 1));
@@ -37,13 +37,13 @@ final class Heritage {
     }
 
     /** There is one heir less. */
-    static void leave(Tables tables, Optional<Origin> origin) {
+    static void release(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().get(from.key()).orElseThrow();
             SnapshotRow now = row.withHeirs(row.heirs() - 1);
             tables.snapshots().put(row.key(), now);
             if (now.deleted()) {
-                giveUp(tables, now);
+                removeIfUnused(tables, now);
             }
         });
     }
@@ -53,22 +53,22 @@ final class Heritage {
      * others of its group.
      */
     static void delete(Tables tables, SnapshotRow row) {
-        for (SnapshotRow each : SnapshotGroups.withOthers(tables, row)) {
+        for (SnapshotRow each : SnapshotGroups.withGroup(tables, row)) {
             SnapshotRow now = each.asDeleted();
             tables.snapshots().put(each.key(), now);
-            giveUp(tables, now);
+            removeIfUnused(tables, now);
         }
     }
 
-    private static void giveUp(Tables tables, SnapshotRow row) {
+    private static void removeIfUnused(Tables tables, SnapshotRow row) {
         if (row.heirs() > 0) {
             return;
         }
         SnapshotChanges.end(tables, List.of(row));
-        leave(tables, row.origin());
+        release(tables, row.origin());
         VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
         if (volume.deleted()) {
-            giveUp(tables, volume);
+            removeIfUnused(tables, volume);
         }
     }
 
@@ -81,17 +81,17 @@ final class Heritage {
         snapshots.forEach(row -> delete(tables, row));
         VolumeRow now = volume.asDeleted().withOrigin(Optional.empty());
         tables.volumes().put(volume.id(), now);
-        leave(tables, volume.origin()); // its snapshots have it themselves
-        giveUp(tables, now);
+        release(tables, volume.origin()); // its snapshots have it themselves
+        removeIfUnused(tables, now);
     }
 
-    private static void giveUp(Tables tables, VolumeRow volume) {
+    private static void removeIfUnused(Tables tables, VolumeRow volume) {
         if (Views.snapshots(tables, volume.id()).isEmpty()) {
             VolumeChanges.remove(tables, volume);
         }
     }
 
-    static Outcome left(Tables tables, Event.OriginLeft e) {
+    static Outcome originLeft(Tables tables, Event.OriginLeft e) {
         Optional<VolumeRow> row =
                 tables.volumes()
                         .get(e.volume())
@@ -100,7 +100,7 @@ final class Heritage {
             return new Stale("volume " + e.volume() + " or its lease moved on");
         }
         tables.volumes().put(e.volume(), row.get().withOrigin(Optional.empty()));
-        leave(tables, row.get().origin());
+        release(tables, row.get().origin());
         return new Applied(new Answer.Done());
     }
 
@@ -108,7 +108,7 @@ final class Heritage {
      * Whether a clone is to copy what it inherits: somebody wanted its origin deleted, or too many
      * stand behind it.
      */
-    static boolean toCopy(TablesView tables, VolumeRow volume) {
+    static boolean mustCopyFromParent(TablesView tables, VolumeRow volume) {
         return volume.origin()
                 .filter(from ->
                         from.remote() || tables.snapshots().get(from.key()).orElseThrow().deleted())
