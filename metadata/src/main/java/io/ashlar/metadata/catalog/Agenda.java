@@ -6,6 +6,8 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.rules.EndedSnapshots;
 import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.VolumeRow;
@@ -64,7 +66,7 @@ public record Agenda(
                                         : Math.max(appliedIndex, last.serversSince + 1))
                         .orElse(appliedIndex);
         return new Agenda(
-                CoordinatorWork.serversWithWork(tables, observed),
+                CoordinatorWork.serversWithWork(tables, observed.view()),
                 servers,
                 since,
                 tables.tally().mirrorsGone() + tables.cluster().snapshotsEnded(),

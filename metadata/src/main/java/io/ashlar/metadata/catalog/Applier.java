@@ -3,6 +3,8 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.catalog.Outcome.Applied;
 import io.ashlar.metadata.catalog.Outcome.Stale;
+import io.ashlar.metadata.catalog.apply.ApplyResult;
+import io.ashlar.metadata.catalog.apply.EventApplier;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.Tables;
 
@@ -17,63 +19,9 @@ public final class Applier {
 
     /** Applies an event; after {@link Stale} the tables are as before. */
     public static Outcome apply(Tables tables, Event event) {
-        return write(new IndexedTables(tables), event);
-    }
-
-    private static Outcome write(Tables tables, Event event) {
-        return switch (event) {
-            case Event.ClusterFormed e -> formed(tables, e);
-            case Event.ServerRegistered e -> ServerChanges.registered(tables, e);
-            case Event.DeviceReported e -> ServerChanges.reported(tables, e);
-            case Event.ServerExpired e -> ServerChanges.expired(tables, e);
-            case Event.ServerReturned e -> ServerChanges.returned(tables, e);
-            case Event.VolumeCreated e -> VolumeChanges.created(tables, e);
-            case Event.VolumeGrown e -> VolumeChanges.grown(tables, e);
-            case Event.VolumePublished e -> VolumeChanges.published(tables, e);
-            case Event.VolumeConfigured e -> VolumeChanges.configured(tables, e);
-            case Event.VolumeDeleted e -> VolumeChanges.deleted(tables, e);
-            case Event.SnapshotsPlanned e -> SnapshotChanges.planned(tables, e);
-            case Event.SnapshotTaken e -> SnapshotChanges.taken(tables, e);
-            case Event.SnapshotDeleted e -> SnapshotChanges.deleted(tables, e);
-            case Event.SnapshotAdvanced e -> SnapshotGroups.advanced(tables, e);
-            case Event.SnapshotGivenUp e -> SnapshotGroups.givenUp(tables, e);
-            case Event.ScheduleSet e -> ScheduleChanges.set(tables, e);
-            case Event.ScheduleRemoved e -> ScheduleChanges.removed(tables, e);
-            case Event.ScheduleFired e -> ScheduleChanges.fired(tables, e);
-            case Event.ScheduleFailed e -> ScheduleChanges.failed(tables, e);
-            case Event.SnapshotExpired e -> ScheduleChanges.expired(tables, e);
-            case Event.JobSet e -> JobChanges.set(tables, e);
-            case Event.JobRemoved e -> JobChanges.removed(tables, e);
-            case Event.JobRequested e -> JobChanges.requested(tables, e);
-            case Event.JobStarted e -> JobChanges.started(tables, e);
-            case Event.JobNotStarted e -> JobChanges.notStarted(tables, e);
-            case Event.JobEnded e -> JobChanges.ended(tables, e);
-            case Event.BackupRecorded e -> JobChanges.recorded(tables, e);
-            case Event.RunnerRegistered e -> JobChanges.registered(tables, e);
-            case Event.RunnerRemoved e -> JobChanges.removed(tables, e);
-            case Event.OriginLeft e -> CloneReferences.originLeft(tables, e);
-            case Event.LeaseGranted e -> LeaseChanges.granted(tables, e);
-            case Event.LeaseReleased e -> LeaseChanges.released(tables, e);
-            case Event.MembersChanged e -> MemberChanges.changed(tables, e);
-            case Event.FlushesRecorded e -> RollbackChanges.flushed(tables, e);
-            case Event.MirrorsRolledBack e -> RollbackChanges.rolledBack(tables, e);
-            case Event.MirrorsPlanned e -> MirrorChanges.planned(tables, e);
-            case Event.Overridden e -> OverrideChanges.overridden(tables, e);
-            case Event.ServerDraining e -> ServerChanges.draining(tables, e);
-            case Event.ServerRemoved e -> RemovalChanges.server(tables, e);
-            case Event.DeviceRemoved e -> RemovalChanges.device(tables, e);
-            case Event.SettingsChanged e -> {
-                tables.putCluster(tables.cluster().withSettings(e.settings()));
-                yield new Applied(new Answer.Done());
-            }
+        return switch (EventApplier.apply(new IndexedTables(tables), event)) {
+            case ApplyResult.Applied(Answer answer) -> new Applied(answer);
+            case ApplyResult.Stale(String reason) -> new Stale(reason);
         };
-    }
-
-    private static Outcome formed(Tables tables, Event.ClusterFormed e) {
-        if (tables.cluster().id().isPresent()) {
-            return new Stale("the cluster is formed");
-        }
-        tables.putCluster(tables.cluster().withId(e.cluster()));
-        return new Applied(new Answer.Done());
     }
 }

@@ -1,7 +1,7 @@
 package io.ashlar.metadata.catalog;
 
-import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.Usage;
 import java.time.Duration;
 import java.util.List;
@@ -28,22 +28,9 @@ public record GroupState(
         this(peers, leader, appliedIndex, sessionTerm, Observed.NOTHING);
     }
 
-    /**
-     * Whether servers on other machines can take part: they cannot where the group itself listens
-     * on the loopback interface only.
-     */
-    boolean remote() {
-        return !peers.isEmpty()
-                && peers.stream()
-                        .map(peer -> HostPort.parse(peer.substring(peer.lastIndexOf('@') + 1)))
-                        .noneMatch(HostPort::isLoopback);
-    }
-
     /** Whether all peers have said that they can apply what came with a level of the log. */
     public boolean knows(int level) {
-        return !peers.isEmpty()
-                && peers.stream()
-                        .allMatch(peer -> observed.levels().getOrDefault(peer, 1) >= level);
+        return view().allPeersSupport(level);
     }
 
     /** While volumes are being made that will take so much of each device. */
@@ -56,5 +43,9 @@ public record GroupState(
     /** Copies the list. */
     public GroupState {
         peers = List.copyOf(peers);
+    }
+
+    LeaderView view() {
+        return observed.view(peers);
     }
 }

@@ -5,6 +5,9 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.KeyHolders;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.catalog.rules.Refusal;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.Holder;
 import io.ashlar.metadata.model.Lease;
@@ -128,7 +131,9 @@ public final class Handovers {
      */
     public List<Answer.Handover> of(
             TablesView tables, Observed observed, ServerId holder, long now) {
-        wanted.values().removeIf(w -> now - w.at() > REQUEST_TIMEOUT_NANOS || !current(tables, w.handover()));
+        wanted.values()
+                .removeIf(w ->
+                        now - w.at() > REQUEST_TIMEOUT_NANOS || !current(tables, w.handover()));
         List<Answer.Handover> handovers =
                 wanted.values().stream()
                         .map(Request::handover)

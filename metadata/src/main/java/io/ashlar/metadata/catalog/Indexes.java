@@ -3,6 +3,7 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.ExtentRow;
 import io.ashlar.metadata.model.LocationRow;
@@ -124,7 +125,8 @@ public final class Indexes {
 
     private VolumeRow volume(VolumeId id) {
         VolumeRow row =
-                cachedVolume.filter(last -> last.id().equals(id))
+                cachedVolume
+                        .filter(last -> last.id().equals(id))
                         .orElseGet(() -> tables.volumes().get(id).orElseThrow());
         cachedVolume = Optional.of(row);
         return row;
@@ -174,7 +176,7 @@ public final class Indexes {
     }
 
     private boolean concernsCoordinator(VolumeRow volume) {
-        return volume.deleted() || volume.outgrown() || CloneReferences.mustCopyFromParent(tables, volume);
+        return volume.deleted() || volume.outgrown() || Views.mustCopyFromParent(tables, volume);
     }
 
     /** Removes only what is there: a removal costs later scans as much as a row. */

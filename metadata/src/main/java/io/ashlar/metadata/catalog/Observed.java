@@ -2,8 +2,10 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.LeaderView;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.Usage;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -54,5 +56,14 @@ public record Observed(
 
     Observed with(Map<DeviceId, Usage> making) {
         return new Observed(reports, cutOff, levels, making, nowMillis);
+    }
+
+    /** For the checks that do not depend on the metadata peers. */
+    LeaderView view() {
+        return view(List.of());
+    }
+
+    LeaderView view(List<String> peers) {
+        return new LeaderView(peers, levels, reports, cutOff, underWay, nowMillis);
     }
 }

@@ -3,14 +3,14 @@ package io.ashlar.metadata.catalog;
 import static io.ashlar.metadata.catalog.Plan.Answered;
 import static io.ashlar.metadata.catalog.Plan.Proposed;
 
-import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.CommandPlanner;
+import io.ashlar.metadata.catalog.plan.Decision;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.TablesView;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Checks a command and turns it into an event, or an answer where nothing is to change. Runs on the
@@ -28,95 +28,9 @@ public final class Planner {
 
     /** Plans a command; reads the tables only. */
     public static Plan plan(TablesView tables, GroupState group, Command command) {
-        try {
-            Plan plan = dispatch(tables, group, command);
-            if (plan instanceof Proposed(Event event)) {
-                checkFeatureLevel(event, tables, group);
-            }
-            return plan;
-        } catch (Refusal refusal) {
-            return new Answered(refusal.answer());
-        }
-    }
-
-    /**
-     * A peer halts at an event that it does not know. Once one of its level was written, all that
-     * belong to the group know it, also those that say nothing now.
-     */
-    private static void checkFeatureLevel(Event event, TablesView tables, GroupState group) {
-        if (event.level() <= tables.tally().level()) {
-            return;
-        }
-        Map<String, Integer> levels = group.observed().levels();
-        List<String> behind =
-                group.peers().stream()
-                        .filter(peer -> levels.getOrDefault(peer, 1) < event.level())
-                        .toList();
-        if (!behind.isEmpty()) {
-            throw new Refusal(
-                    ErrorCode.WRONG_VERSION,
-                    "not before all metadata peers run this version and have said so; these have not: %s"
-                            .formatted(String.join(", ", behind)));
-        }
-    }
-
-    private static Plan dispatch(TablesView tables, GroupState group, Command command) {
-        return switch (command) {
-            case Command.CreateVolume c -> VolumePlans.create(tables, group.observed(), c);
-            case Command.GrowVolume c -> GrowthPlans.grow(tables, group.observed(), c);
-            case Command.ConfigureVolume c -> PolicyPlans.configure(tables, group.observed(), c);
-            case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, group.observed(), c);
-            case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, group, c);
-            case Command.DeleteSnapshot c -> SnapshotPlans.delete(tables, c);
-            case Command.AdvanceSnapshot c -> SnapshotGroups.advance(tables, c);
-            case Command.GiveUpSnapshot c -> SnapshotGroups.giveUp(tables, c);
-            case Command.SetSchedule c -> SchedulePlans.set(tables, group.observed(), c);
-            case Command.RemoveSchedule c -> SchedulePlans.remove(tables, c);
-            case Command.FireSchedule c -> SchedulePlans.fire(tables, group.observed(), c);
-            case Command.ExpireSnapshot c -> SchedulePlans.expire(tables, c);
-            case Command.SetJob c -> JobPlans.set(tables, group.observed(), c);
-            case Command.RemoveJob c -> JobPlans.remove(tables, c);
-            case Command.RequestJob c -> JobPlans.request(tables, c);
-            case Command.StartJob c -> JobPlans.start(tables, group.observed(), c);
-            case Command.EndJob c -> JobPlans.end(tables, c);
-            case Command.RecordBackup c -> JobPlans.record(tables, c);
-            case Command.RegisterRunner c -> JobPlans.register(tables, c);
-            case Command.RemoveRunner c -> JobPlans.remove(tables, c);
-            case Command.CloneSnapshot c -> ClonePlans.clone(tables, group.observed(), c);
-            case Command.OriginCopied c -> ClonePlans.copied(tables, c);
-            case Command.PublishVolume c -> PublicationPlans.publish(tables, group.observed(), c);
-            case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
-            case Command.DeleteVolume c -> VolumePlans.delete(tables, c);
-            case Command.RegisterServer c -> ServerPlans.register(tables, group, c);
-            case Command.ReportDevice c -> ServerPlans.report(tables, c);
-            case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
-            case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
-            case Command.ExpireServer c -> ServerPlans.expire(tables, c);
-            case Command.ReturnServer c -> ServerPlans.markReturned(tables, c);
-            case Command.AcquireLease c -> LeasePlans.acquire(tables, group.observed(), c);
-            case Command.ReleaseLease c -> LeasePlans.release(tables, c);
-            case Command.ChangeMembers c -> MemberPlans.change(c);
-            case Command.OverrideInSync c -> OverridePlans.override(tables, c);
-            case Command.FormCluster c -> formCluster(tables, c);
-            case Command.DrainServer c -> ServerPlans.drain(tables, c);
-            case Command.RemoveServer c -> RemovalPlans.server(tables, c);
-            case Command.RemoveDevice c -> RemovalPlans.device(tables, c);
-            case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);
-            case Command.Configure c ->
-                    tables.cluster().settings().equals(c.settings())
-                            ? new Answered(new Answer.Done())
-                            : new Proposed(new Event.SettingsChanged(c.settings()));
+        return switch (CommandPlanner.plan(tables, group.view(), command)) {
+            case Decision.Answered(Answer answer) -> new Answered(answer);
+            case Decision.Proposed(Event event) -> new Proposed(event);
         };
-    }
-
-    private static Plan formCluster(TablesView tables, Command.FormCluster c) {
-        if (tables.cluster().id().isEmpty()) {
-            return new Proposed(new Event.ClusterFormed(c.cluster()));
-        }
-        if (tables.cluster().id().get().equals(c.cluster())) {
-            return new Answered(new Answer.Done());
-        }
-        throw new Refusal(
-                ErrorCode.CONFLICT, "the cluster is " + tables.cluster().id().get() + " already");
     }
 }

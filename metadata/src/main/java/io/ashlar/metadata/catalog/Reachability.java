@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 
 /**
  * Which servers reach each other, by what they report with their heartbeats. In the leader's memory
@@ -105,15 +104,9 @@ public final class Reachability {
         }
     }
 
-    /** Who does not reach a server. */
-    static Set<ServerId> missing(Map<ServerId, ServerReport> reports, ServerId server) {
-        return reports.keySet().stream()
-                .filter(from -> misses(reports, from, server))
-                .collect(Collectors.toSet());
-    }
-
     /** From which others each server is apart, in either direction. */
-    private static Map<ServerId, Set<ServerId>> disconnectedPairs(Map<ServerId, ServerReport> reports) {
+    private static Map<ServerId, Set<ServerId>> disconnectedPairs(
+            Map<ServerId, ServerReport> reports) {
         Map<ServerId, Set<ServerId>> apart = new HashMap<>();
         reports.forEach((from, report) -> {
             for (ServerReport.Unreached to : report.unreached()) {

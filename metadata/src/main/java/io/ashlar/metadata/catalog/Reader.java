@@ -5,6 +5,14 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.query.JobLists;
+import io.ashlar.metadata.catalog.query.MirrorLists;
+import io.ashlar.metadata.catalog.query.Problems;
+import io.ashlar.metadata.catalog.query.SnapshotLists;
+import io.ashlar.metadata.catalog.query.VolumeLists;
+import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.ClusterSettings;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.NewsRange;
@@ -32,7 +40,7 @@ public final class Reader {
     /** Answers; the caller counts a heartbeat, and adds what it has to tell the server. */
     public static Answer answer(TablesView tables, GroupState group, Query query) {
         return switch (query) {
-            case Query.ListVolumes q -> VolumeLists.answer(tables, group, q);
+            case Query.ListVolumes q -> VolumeLists.answer(tables, group.view(), q);
             case Query.ShowVolume(String name) ->
                     tables.names()
                             .get(name)
@@ -46,13 +54,14 @@ public final class Reader {
             case Query.ListSnapshots q -> SnapshotLists.answer(tables, q);
             case Query.AwaitSnapshots q -> SnapshotGroups.answer(tables, q.group());
             case Query.ListSchedules() -> new Answer.Schedules(tables.schedules().rows());
-            case Query.ListJobs q -> JobLists.answer(tables, group.observed(), q);
-            case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.observed(), q);
+            case Query.ListJobs q -> JobLists.answer(tables, group.view(), q);
+            case Query.RunnerHeartbeat q -> JobLists.answer(tables, group.view(), q);
             case Query.ListServers q -> servers(tables, group, q.details());
             case Query.ListMirrors q -> MirrorLists.answer(tables, q);
-            case Query.ListInSyncMirrors q -> RollbackPlans.list(tables, q);
+            case Query.ListInSyncMirrors q -> MirrorLists.inSync(tables, q);
             case Query.ListNeglected(ServerId server) ->
-                    new Answer.Volumes(CoordinatorWork.needingCoordinator(tables, group.observed(), server));
+                    new Answer.Volumes(
+                            CoordinatorWork.needingCoordinator(tables, group.view(), server));
             case Query.WantHandover wanted -> Handovers.plan(tables, group.observed(), wanted);
             case Query.WantReconnect wanted ->
                     Reconnects.plan(tables, group.observed().reports(), wanted);
@@ -70,7 +79,7 @@ public final class Reader {
                 boolean registered = row.filter(r -> r.nonce() == h.nonce()).isPresent();
                 String warning =
                         row.filter(r -> group.observed().cutOff().contains(r.id()))
-                                .flatMap(r -> new Problems(tables, group.observed()).unreached(r))
+                                .flatMap(r -> new Problems(tables, group.view()).unreached(r))
                                 .map(Problem::message)
                                 .orElse("");
                 yield new Answer.Heard(
@@ -113,7 +122,7 @@ public final class Reader {
 
     /** What an operator should know of servers and schedules. */
     public static List<Problem> problems(TablesView tables, Observed observed) {
-        return new Problems(tables, observed).ofServersAndSchedules();
+        return new Problems(tables, observed.view()).ofServersAndSchedules();
     }
 
     private static Answer news(TablesView tables, Query.ReadNews q) {
@@ -150,7 +159,7 @@ public final class Reader {
                     tables.cluster().settings());
         }
         List<ServerRow> servers = tables.servers().rows();
-        Problems problems = new Problems(tables, group.observed());
+        Problems problems = new Problems(tables, group.view());
         Shortage shortage = Shortage.of(tables, problems.availability().missing());
         return new Answer.Status(
                 cluster.get(),

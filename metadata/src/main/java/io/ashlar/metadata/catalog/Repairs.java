@@ -6,6 +6,8 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.Placement;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -178,7 +180,7 @@ public final class Repairs {
         List<MirrorId> kept = new ArrayList<>(row.mirrors());
         // While members do not answer, an operator may need any other, however old it is (P6).
         List<MirrorId> online =
-                row.current().stream().filter(m -> OverrideChanges.isOnline(tables, m)).toList();
+                row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
         if (online.stream().filter(staying::contains).count() >= wanted) {
             kept.removeIf(m -> retiring.contains(m) && !row.inSync().contains(m));
         } else if (!online.isEmpty()

@@ -5,6 +5,7 @@ import io.ashlar.common.id.ServerId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.DeviceMirror;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ScheduleRow;
@@ -133,7 +134,9 @@ public final class Schedules {
         for (ServerReport report : reports.values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
                 long reserve =
-                        Math.min(MAX_RESERVE_BYTES, (space.usedBytes() + space.freeBytes()) / RESERVE_DIVISOR);
+                        Math.min(
+                                MAX_RESERVE_BYTES,
+                                (space.usedBytes() + space.freeBytes()) / RESERVE_DIVISOR);
                 boolean waits =
                         Optional.ofNullable(reclaimedAt.get(space.device()))
                                 .filter(at -> nanos - at < RECLAIM_DELAY.toNanos())

@@ -5,6 +5,7 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.catalog.rules.JobRule;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.DeviceRow;
 import io.ashlar.metadata.model.ExtentRow;
@@ -93,7 +94,7 @@ public final class TableCopy {
         tables.backups()
                 .scan((volume, _) ->
                         check(
-                                JobChanges.isAlive(tables, volume),
+                                JobRule.isAlive(tables, volume),
                                 () -> "a backup is of volume " + volume + ", which is missing"));
         Indexes.rebuild(tables);
     }
@@ -104,7 +105,7 @@ public final class TableCopy {
                 () -> "job " + job.id() + " has an id that was not given out");
         check(
                 !job.volumes().isEmpty()
-                        && job.volumes().stream().allMatch(id -> JobChanges.isAlive(tables, id)),
+                        && job.volumes().stream().allMatch(id -> JobRule.isAlive(tables, id)),
                 () -> "a volume of job " + job.id() + " is missing");
         check(
                 !job.state().running()

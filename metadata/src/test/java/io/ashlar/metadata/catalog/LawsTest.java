@@ -9,6 +9,10 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.catalog.apply.Renumbering;
+import io.ashlar.metadata.catalog.query.CoordinatorWork;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.event.Stamped;
@@ -262,7 +266,7 @@ class LawsTest {
     private static boolean isFree(TablesView tables, Event.VolumeCreated e) {
         return tables.names().get(e.volume().name()).isEmpty()
                 && tables.requests().get(e.request()).isEmpty()
-                && RemovalChanges.allDevicesExist(tables, e.locations());
+                && Views.allDevicesExist(tables, e.locations());
     }
 
     @ParameterizedTest
@@ -305,7 +309,9 @@ class LawsTest {
                 Notice notice = now.notice(server.id());
                 Notice last = before.notice(server.id());
                 assertEquals(
-                        !CoordinatorWork.needingCoordinator(tables, Observed.NOTHING, server.id()).isEmpty()
+                        !CoordinatorWork.needingCoordinator(
+                                                tables, Observed.NOTHING.view(), server.id())
+                                        .isEmpty()
                                 || !CoordinatorWork.replanned(tables, server.id()).isEmpty(),
                         notice.work());
                 assertEquals(

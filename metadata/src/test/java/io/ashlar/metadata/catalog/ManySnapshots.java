@@ -79,7 +79,8 @@ final class ManySnapshots {
     }
 
     VolumeRow volume(String name) {
-        return storage.read(view -> SnapshotPlans.volume(view, name));
+        return storage.read(
+                view -> view.names().get(name).flatMap(view.volumes()::get).orElseThrow());
     }
 
     SnapshotRow take(String volume, String name) {

@@ -18,6 +18,7 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Command.MemberChange;
+import io.ashlar.metadata.catalog.query.CoordinatorWork;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.EpochStart;
 import io.ashlar.metadata.model.ExtentRow;
@@ -197,6 +198,9 @@ class OverrideTest {
         expire(1);
         expire(3);
         done(override(B, 4));
-        assertEquals(List.of(volume()), CoordinatorWork.needingCoordinator(catalog.tables(), Observed.NOTHING, server(2)));
+        assertEquals(
+                List.of(volume()),
+                CoordinatorWork.needingCoordinator(
+                        catalog.tables(), Observed.NOTHING.view(), server(2)));
     }
 }

@@ -11,6 +11,8 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.catalog.rules.Views;
 import io.ashlar.metadata.model.LocationRow;
 import io.ashlar.metadata.model.SnapshotKey;
 import io.ashlar.metadata.model.SnapshotRow;

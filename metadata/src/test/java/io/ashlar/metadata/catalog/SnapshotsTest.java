@@ -19,6 +19,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.api.SnapshotPages;
+import io.ashlar.metadata.catalog.plan.SnapshotPlans;
 import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.ServerReport;
 import io.ashlar.metadata.model.SnapshotKey;

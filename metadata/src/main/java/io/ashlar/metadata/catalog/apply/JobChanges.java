@@ -1,0 +1,177 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.RunnerRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Applies the events of jobs and runners. A job has snapshots only while it is running, and is
+ * running only while its runner has a row that names it: every event that ends one of the three
+ * ends the others in the same step.
+ */
+final class JobChanges {
+    private JobChanges() {}
+
+    static ApplyResult set(Tables tables, Event.JobSet e) {
+        JobRow job = e.job();
+        Optional<JobRow> before = tables.jobs().get(job.id());
+        boolean isNew = job.id() == e.expected().nextVolume();
+        boolean fits = isNew ? tables.cluster().next().equals(e.expected()) : before.isPresent();
+        if (!fits
+                || !job.volumes().stream().allMatch(volume -> JobRule.isAlive(tables, volume))
+                || tables.jobs().rows().stream().anyMatch(job::excludes)) {
+            return new Stale("the counters, a volume or a job changed");
+        }
+        if (isNew) {
+            tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
+        } else {
+            // The new settings may be the remedy, so a failed job does not wait for its retry.
+            JobState state = before.orElseThrow().state();
+            job = job.with(state.failures() > 0 ? state.request() : state);
+        }
+        tables.jobs().put(job.id(), job);
+        return new Applied(JobRule.answer(tables, job));
+    }
+
+    static ApplyResult removed(Tables tables, Event.JobRemoved e) {
+        return change(tables.jobs().get(e.job()), job -> remove(tables, job));
+    }
+
+    static ApplyResult requested(Tables tables, Event.JobRequested e) {
+        return change(
+                tables.jobs().get(e.job()).filter(job -> job.state().epoch() == e.epoch()),
+                job -> put(tables, job, job.state().request()));
+    }
+
+    static ApplyResult started(Tables tables, Event.JobStarted e) {
+        Optional<RunnerRow> runner = tables.runners().get(e.runner()).filter(row -> row.job() == 0);
+        if (runner.isEmpty() || !SnapshotChanges.fit(tables, e.expected(), e.snapshots())) {
+            return new Stale("the runner, the counters or a volume changed");
+        }
+        return change(
+                tables.jobs().get(e.job()).filter(job -> job.state().idleAfter(e.epoch())),
+                job -> {
+                    put(
+                            tables,
+                            job,
+                            job.state().start(e.runner(), runner.get().name(), e.atMillis()));
+                    tables.runners().put(e.runner(), runner.get().withJob(job.id()));
+                    SnapshotChanges.put(tables, e.snapshots());
+                });
+    }
+
+    static ApplyResult notStarted(Tables tables, Event.JobNotStarted e) {
+        return change(
+                tables.jobs().get(e.job()).filter(job -> job.state().idleAfter(e.epoch())),
+                job -> put(tables, job, job.state().start(0, "", e.atMillis()).fail(e.reason())));
+    }
+
+    static ApplyResult ended(Tables tables, Event.JobEnded e) {
+        return change(
+                JobRule.running(tables, e.job(), e.epoch()),
+                job -> {
+                    release(tables, job);
+                    JobState state = job.state();
+                    put(
+                            tables,
+                            job,
+                            e.complete() ? state.succeed(e.failure()) : state.fail(e.failure()));
+                });
+    }
+
+    static ApplyResult recorded(Tables tables, Event.BackupRecorded e) {
+        BackupRow backup = e.backup();
+        if (!JobRule.isAlive(tables, backup.volume())
+                || (e.job() != 0 && JobRule.running(tables, e.job(), e.epoch()).isEmpty())) {
+            return new Stale("the volume is gone, or the run has ended");
+        }
+        if (JobRule.isNewest(tables, backup)) {
+            tables.backups().put(backup.volume(), backup);
+        }
+        if (e.job() != 0) {
+            deleteSnapshots(tables, e.job(), backup.volume());
+        }
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult registered(Tables tables, Event.RunnerRegistered e) {
+        if (tables.runners().get(e.runner()).isPresent()) {
+            return new Stale("runner " + e.runner() + " is registered");
+        }
+        tables.runners().put(e.runner(), new RunnerRow(e.runner(), e.name(), 0));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult removed(Tables tables, Event.RunnerRemoved e) {
+        return change(
+                tables.runners().get(e.runner()),
+                runner -> {
+                    tables.jobs()
+                            .get(runner.job())
+                            .ifPresent(job -> {
+                                release(tables, job);
+                                put(tables, job, job.state().fail(e.failure()).request());
+                            });
+                    tables.runners().remove(runner.id());
+                });
+    }
+
+    /** A volume is being deleted. A job ends with its last volume. */
+    static void forget(Tables tables, VolumeId volume) {
+        tables.backups().remove(volume);
+        for (JobRow job : tables.jobs().rows()) {
+            if (job.volumes().equals(List.of(volume))) {
+                remove(tables, job);
+            } else if (job.volumes().contains(volume)) {
+                deleteSnapshots(tables, job.id(), volume);
+                tables.jobs().put(job.id(), job.without(volume));
+            }
+        }
+    }
+
+    private static <R> ApplyResult change(Optional<R> row, Consumer<R> write) {
+        if (row.isEmpty()) {
+            return new Stale("the job or its runner changed");
+        }
+        write.accept(row.get());
+        return new Applied(new Answer.Done());
+    }
+
+    private static void put(Tables tables, JobRow job, JobState state) {
+        tables.jobs().put(job.id(), job.with(state));
+    }
+
+    private static void remove(Tables tables, JobRow job) {
+        release(tables, job);
+        tables.jobs().remove(job.id());
+    }
+
+    /** Frees the snapshots and the runner of a run. */
+    private static void release(Tables tables, JobRow job) {
+        job.volumes().forEach(volume -> deleteSnapshots(tables, job.id(), volume));
+        tables.runners()
+                .get(job.state().runner())
+                .ifPresent(runner -> tables.runners().put(runner.id(), runner.withJob(0)));
+    }
+
+    private static void deleteSnapshots(Tables tables, long job, VolumeId volume) {
+        for (SnapshotRow row : Views.namedSnapshots(tables, volume)) {
+            if (row.schedule() == job) {
+                CloneReferences.delete(tables, row);
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.MemberEvent;
+import io.ashlar.metadata.event.MemberEvent.Activated;
+import io.ashlar.metadata.event.MemberEvent.LossTold;
+import io.ashlar.metadata.event.MemberEvent.MemberAdded;
+import io.ashlar.metadata.event.MemberEvent.MemberRemoved;
+import io.ashlar.metadata.model.EpochStart;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LossHistory;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies changes of in-sync sets (protocol.md, "Coordinator to metadata group"). */
+final class MemberChanges {
+
+    private MemberChanges() {}
+
+    static ApplyResult changed(Tables tables, Event.MembersChanged e) {
+        return new Applied(
+                new Answer.MembersChanged(
+                        e.changes().stream().map(change -> apply(tables, change)).toList()));
+    }
+
+    private static Answer.MemberResult apply(Tables tables, MemberEvent change) {
+        Optional<ExtentRow> found = tables.extents().get(change.extent());
+        if (found.isEmpty()) {
+            return new Answer.MemberResult(false, 0, List.of());
+        }
+        ExtentRow row = found.get();
+        VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
+        long leaseEpoch = volume.lease().epoch();
+        // Epoch 0 was granted to nobody.
+        if (leaseEpoch == 0
+                || change.epoch() != leaseEpoch
+                || change.setVersion() != row.setVersion()) {
+            return new Answer.MemberResult(false, leaseEpoch, List.of(row));
+        }
+        Optional<ExtentRow> next =
+                switch (change) {
+                    case Activated a -> activated(row, a);
+                    case MemberRemoved r -> removed(row, r.mirror());
+                    case MemberAdded a -> added(row, a.mirror());
+                    case LossTold t -> lossReported(row, t.losses());
+                };
+        next.ifPresent(n -> tables.extents().put(n.id(), n));
+        return new Answer.MemberResult(next.isPresent(), leaseEpoch, List.of(next.orElse(row)));
+    }
+
+    private static Optional<ExtentRow> activated(ExtentRow row, Activated a) {
+        if (a.keep().isEmpty() || !row.inSync().containsAll(a.keep())) {
+            return Optional.empty();
+        }
+        // Entries at or above the new first seq describe records that were rolled back (H11).
+        List<EpochStart> history = new ArrayList<>(row.history());
+        history.removeIf(h -> h.firstSeq() >= a.firstSeq());
+        // An epoch begins once: beginning it again would reuse its (epoch, seq) pairs (H13).
+        if (!history.isEmpty() && history.getLast().epoch() >= a.epoch()) {
+            return Optional.empty();
+        }
+        history.add(new EpochStart(a.epoch(), a.firstSeq()));
+        mergeOldEpochs(history, a.keep().size() == row.mirrors().size());
+        boolean losesWrites = a.lossy() || row.overridden();
+        long lossy = row.lossyActivations() + (losesWrites ? 1 : 0);
+        LossHistory losses = row.losses();
+        if (!row.lossesRecorded()) {
+            losses = LossHistory.unknownBefore(a.epoch(), lossy);
+        } else if (losesWrites) {
+            losses = losses.with(new EpochStart(a.epoch(), a.firstSeq()));
+        }
+        return Optional.of(row.withInSync(a.keep()).withHistory(history, lossy).withLosses(losses));
+    }
+
+    /**
+     * Keeps the history short: mirrors and their devices keep it too. Two neighbours become one
+     * with the number of the later and the beginning of the earlier, so that whoever left in the
+     * earlier is taken to share nothing of it and copies a little more, never too little. While all
+     * mirrors are in sync nobody needs the oldest; else the two are joined of which the earlier
+     * wrote least.
+     */
+    private static void mergeOldEpochs(List<EpochStart> history, boolean allInSync) {
+        int most = allInSync ? ExtentRow.MOST_EPOCHS / 8 : ExtentRow.MOST_EPOCHS;
+        while (history.size() > most) {
+            int earlier = allInSync ? 0 : epochWithFewestWrites(history);
+            EpochStart later = history.remove(earlier + 1);
+            long firstSeq = history.get(earlier).firstSeq();
+            history.set(earlier, new EpochStart(later.epoch(), firstSeq));
+        }
+    }
+
+    /** Of all but the last two, so that the epoch that begins stays as it is. */
+    private static int epochWithFewestWrites(List<EpochStart> history) {
+        int least = 0;
+        for (int i = 1; i < history.size() - 2; i++) {
+            least = written(history, i) < written(history, least) ? i : least;
+        }
+        return least;
+    }
+
+    private static long written(List<EpochStart> history, int epoch) {
+        return history.get(epoch + 1).firstSeq() - history.get(epoch).firstSeq();
+    }
+
+    private static Optional<ExtentRow> removed(ExtentRow row, MirrorId mirror) {
+        if (row.inSync().size() < 2 || !row.inSync().contains(mirror)) {
+            return Optional.empty();
+        }
+        List<MirrorId> members = new ArrayList<>(row.inSync());
+        members.remove(mirror);
+        return Optional.of(row.withInSync(members));
+    }
+
+    private static Optional<ExtentRow> added(ExtentRow row, MirrorId mirror) {
+        if (!row.mirrors().contains(mirror) || row.inSync().contains(mirror)) {
+            return Optional.empty();
+        }
+        List<MirrorId> members = new ArrayList<>(row.inSync());
+        members.add(mirror);
+        return Optional.of(row.withInSync(members));
+    }
+
+    private static Optional<ExtentRow> lossReported(ExtentRow row, long losses) {
+        return losses > row.lossesTold() && losses <= row.lossyActivations()
+                ? Optional.of(row.withLossesTold(losses))
+                : Optional.empty();
+    }
+}

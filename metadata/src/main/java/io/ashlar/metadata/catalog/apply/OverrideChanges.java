@@ -1,0 +1,43 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.OverrideRecord;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.Optional;
+
+/** Applies operators' overrides (protocol.md, "OverrideChanges"; P6). */
+final class OverrideChanges {
+
+    private OverrideChanges() {}
+
+    static ApplyResult overridden(Tables tables, Event.Overridden e) {
+        OverrideRecord made = e.made();
+        Optional<VolumeRow> volume =
+                tables.volumes().get(e.volume()).filter(v -> v.lease().equals(e.expected()));
+        Optional<ExtentRow> extent =
+                tables.extents()
+                        .get(e.extent())
+                        .filter(row -> row.setVersion() == made.setVersion())
+                        .filter(row -> row.mirrors().containsAll(made.kept()));
+        // One that came back in time may still hold every acknowledged write.
+        if (volume.isEmpty()
+                || extent.isEmpty()
+                || made.abandoned().stream()
+                        .filter(extent.get().current()::contains)
+                        .anyMatch(mirror -> Availability.isOnline(tables, mirror))) {
+            return new Stale(
+                    "the lease, the set or a server of extent " + e.extent() + " moved on");
+        }
+        Lease next = new Lease(made.epoch(), Optional.empty());
+        tables.volumes().put(e.volume(), volume.get().withLease(next));
+        tables.extents().put(e.extent(), extent.get().withOverride(made));
+        return new Applied(new Answer.Done());
+    }
+}

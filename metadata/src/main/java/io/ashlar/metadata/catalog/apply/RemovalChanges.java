@@ -1,0 +1,74 @@
+package io.ashlar.metadata.catalog.apply;
+
+import static io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import static io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.ServerVolume;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the removal of servers and devices that will not return. */
+final class RemovalChanges {
+
+    private RemovalChanges() {}
+
+    static ApplyResult server(Tables tables, Event.ServerRemoved e) {
+        List<DeviceRow> devices =
+                tables.devices().rows().stream()
+                        .filter(d -> d.server().equals(e.server()))
+                        .toList();
+        if (tables.servers()
+                        .get(e.server())
+                        .filter(row -> row.state() == ServerState.EXPIRED)
+                        .filter(row -> row.nonce() == e.nonce())
+                        .isEmpty()
+                || devices.stream().anyMatch(device -> Views.holdsMirrors(tables, device.id()))) {
+            return new Stale("server " + e.server() + " is back, or mirrors are placed there");
+        }
+        // Rows that name a holder name one that is in the table servers.
+        List<VolumeId> held = new ArrayList<>();
+        tables.held()
+                .scan(
+                        ServerVolume.first(e.server()),
+                        ServerVolume.last(e.server()),
+                        (key, _) -> held.add(key.volume()));
+        for (VolumeId id : held) {
+            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            Lease free = new Lease(volume.lease().epoch(), Optional.empty());
+            tables.volumes().put(id, volume.withLease(free));
+        }
+        devices.forEach(device -> forget(tables, device.id()));
+        tables.servers().remove(e.server());
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult device(Tables tables, Event.DeviceRemoved e) {
+        if (tables.devices()
+                        .get(e.device())
+                        .filter(row -> row.server().equals(e.server()))
+                        .filter(row -> row.state() == DeviceState.FAILED)
+                        .isEmpty()
+                || Views.holdsMirrors(tables, e.device())) {
+            return new Stale("device " + e.device() + " is back, or mirrors are placed there");
+        }
+        forget(tables, e.device());
+        return new Applied(new Answer.Done());
+    }
+
+    private static void forget(Tables tables, DeviceId device) {
+        tables.devices().remove(device);
+        tables.usage().remove(device);
+    }
+}

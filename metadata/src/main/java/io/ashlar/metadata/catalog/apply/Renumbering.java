@@ -1,0 +1,158 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotRow;
+import java.util.List;
+
+/**
+ * Gives what an event makes the ids that are next when it is applied. Commands that come together
+ * are planned against the same tables, and take the same ids: without this, only the first would
+ * apply. An id below the counters for which the event was planned is of something that was there.
+ */
+public final class Renumbering {
+
+    private final Counters planned;
+    private final Counters now;
+
+    private Renumbering(Counters planned, Counters now) {
+        this.planned = planned;
+        this.now = now;
+    }
+
+    /** The event as it would have been planned with these counters. */
+    public static Event fit(Event event, Counters now) {
+        return event.numberedFrom()
+                .map(planned -> new Renumbering(planned, now).fit(event))
+                .orElse(event);
+    }
+
+    private Event fit(Event event) {
+        return switch (event) {
+            case Event.VolumeCreated e -> created(e);
+            case Event.VolumeGrown e -> grown(e);
+            case Event.MirrorsPlanned e -> planned(e);
+            case Event.SnapshotsPlanned e ->
+                    new Event.SnapshotsPlanned(e.request(), now, snapshots(e.snapshots()));
+            case Event.ScheduleFired e ->
+                    new Event.ScheduleFired(
+                            e.schedule(), e.moment(), now, snapshots(e.snapshots()));
+            case Event.ScheduleSet e -> new Event.ScheduleSet(now, schedule(e.schedule()));
+            case Event.JobSet e -> new Event.JobSet(now, e.job().withId(volume(e.job().id())));
+            case Event.JobStarted e ->
+                    new Event.JobStarted(
+                            e.job(),
+                            e.epoch(),
+                            e.runner(),
+                            e.atMillis(),
+                            now,
+                            snapshots(e.snapshots()));
+            default -> throw new IllegalStateException("an event with ids of its own: " + event);
+        };
+    }
+
+    private Event created(Event.VolumeCreated e) {
+        return new Event.VolumeCreated(
+                e.request(),
+                now,
+                e.volume()
+                        .withIds(
+                                new VolumeId(volume(e.volume().id().value())),
+                                e.volume().extents().stream().map(this::extent).toList()),
+                extents(e.extents()),
+                locations(e.locations()));
+    }
+
+    private Event grown(Event.VolumeGrown e) {
+        return new Event.VolumeGrown(
+                e.volume(),
+                e.expectedBytes(),
+                e.sizeBytes(),
+                now,
+                extents(e.extents()),
+                locations(e.locations()));
+    }
+
+    private Event planned(Event.MirrorsPlanned e) {
+        return new Event.MirrorsPlanned(
+                e.extent(),
+                e.planVersion(),
+                mirrors(e.mirrors()),
+                e.retiring(),
+                now,
+                locations(e.added()));
+    }
+
+    private List<SnapshotRow> snapshots(List<SnapshotRow> rows) {
+        return rows.stream().map(this::snapshot).toList();
+    }
+
+    private SnapshotRow snapshot(SnapshotRow row) {
+        SnapshotRow moved = row.withId(new SnapshotId(volume(row.id().value())));
+        return row.group()
+                .map(of ->
+                        moved.inGroup(
+                                new SnapshotGroup(
+                                        new SnapshotId(volume(of.first().value())),
+                                        of.size(),
+                                        of.stage(),
+                                        of.epoch())))
+                .orElse(moved);
+    }
+
+    private ScheduleRow schedule(ScheduleRow row) {
+        return row.withId(volume(row.id()));
+    }
+
+    /** All of them are new. */
+    private List<ExtentRow> extents(List<ExtentRow> rows) {
+        return rows.stream()
+                .map(row ->
+                        ExtentRow.born(
+                                extent(row.id()),
+                                new VolumeId(volume(row.volume().value())),
+                                row.index(),
+                                mirrors(row.mirrors())))
+                .toList();
+    }
+
+    private List<LocationRow> locations(List<LocationRow> rows) {
+        return rows.stream()
+                .map(row ->
+                        new LocationRow(
+                                mirror(row.mirror()),
+                                extent(row.extent()),
+                                row.server(),
+                                row.device()))
+                .toList();
+    }
+
+    private List<MirrorId> mirrors(List<MirrorId> ids) {
+        return ids.stream().map(this::mirror).toList();
+    }
+
+    /** Snapshots and schedules have their ids where volumes do. */
+    private long volume(long id) {
+        return moved(id, planned.nextVolume(), now.nextVolume());
+    }
+
+    private ExtentId extent(ExtentId id) {
+        return new ExtentId(moved(id.value(), planned.nextExtent(), now.nextExtent()));
+    }
+
+    private MirrorId mirror(MirrorId id) {
+        return new MirrorId(moved(id.value(), planned.nextMirror(), now.nextMirror()));
+    }
+
+    private static long moved(long id, long planned, long now) {
+        return id < planned ? id : id - planned + now;
+    }
+}

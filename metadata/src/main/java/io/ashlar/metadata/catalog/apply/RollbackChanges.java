@@ -1,0 +1,47 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.rules.RollbackRule;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Applies flushed positions and rollbacks. Neither changes an in-sync set (H3). */
+final class RollbackChanges {
+    private RollbackChanges() {}
+
+    static ApplyResult flushed(Tables tables, Event.FlushesRecorded e) {
+        for (ExtentFlush flush : e.flushes()) {
+            RollbackRule.advanced(tables, flush)
+                    .ifPresent(row -> tables.extents().put(row.id(), row));
+        }
+        return new ApplyResult.Applied(new Answer.Done());
+    }
+
+    static ApplyResult rolledBack(Tables tables, Event.MirrorsRolledBack e) {
+        Set<VolumeId> volumes = new TreeSet<>();
+        for (InSyncMirror mirror : e.mirrors()) {
+            RollbackRule.extentOf(tables, e.device(), mirror)
+                    .ifPresent(row -> {
+                        tables.extents().put(row.id(), row.withRolledBack(mirror.mirror()));
+                        volumes.add(row.volume());
+                    });
+        }
+        for (VolumeId id : volumes) {
+            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            tables.volumes()
+                    .put(
+                            id,
+                            volume.withLease(
+                                    new Lease(volume.lease().epoch() + 1, Optional.empty())));
+        }
+        return new ApplyResult.Applied(new Answer.Done());
+    }
+}

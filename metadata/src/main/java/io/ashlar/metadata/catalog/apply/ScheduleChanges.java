@@ -1,0 +1,116 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies schedules of snapshots, and what they ask for. */
+final class ScheduleChanges {
+
+    private ScheduleChanges() {}
+
+    static ApplyResult set(Tables tables, Event.ScheduleSet e) {
+        boolean isNew = tables.schedules().get(e.schedule().id()).isEmpty();
+        boolean gone =
+                e.schedule().volumes().stream()
+                        .map(tables.volumes()::get)
+                        .anyMatch(row -> row.filter(v -> !v.deleted()).isEmpty());
+        if (gone
+                || (isNew && !tables.cluster().next().equals(e.expected()))
+                || tables.schedules().rows().stream().anyMatch(e.schedule()::excludes)) {
+            return new Stale("the counters moved on, or a volume did");
+        }
+        if (isNew) {
+            tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
+        }
+        tables.schedules().put(e.schedule().id(), e.schedule());
+        return new Applied(new Answer.Schedules(List.of(e.schedule())));
+    }
+
+    static ApplyResult removed(Tables tables, Event.ScheduleRemoved e) {
+        if (tables.schedules().get(e.schedule()).isEmpty()) {
+            return new Stale("schedule " + e.schedule() + " is gone");
+        }
+        tables.schedules().remove(e.schedule());
+        if (e.snapshots()) {
+            List<SnapshotRow> own = new ArrayList<>();
+            tables.snapshots()
+                    .scan((_, row) -> {
+                        if (row.schedule() == e.schedule()) {
+                            own.add(row);
+                        }
+                    });
+            for (SnapshotRow row : own) {
+                // One that is planned may have gone with another of its group.
+                if (!row.deleted() && tables.snapshots().get(row.key()).isPresent()) {
+                    CloneReferences.delete(tables, row);
+                }
+            }
+        }
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult fired(Tables tables, Event.ScheduleFired e) {
+        Optional<ScheduleRow> schedule =
+                tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
+        if (schedule.isEmpty() || !SnapshotChanges.fit(tables, e.expected(), e.snapshots())) {
+            return new Stale("schedule " + e.schedule() + ", the counters or a volume moved on");
+        }
+        tables.schedules().put(e.schedule(), schedule.get().at(e.moment()));
+        SnapshotChanges.put(tables, e.snapshots());
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult failed(Tables tables, Event.ScheduleFailed e) {
+        Optional<ScheduleRow> schedule =
+                tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
+        if (schedule.isEmpty()) {
+            return new Stale("schedule " + e.schedule() + " moved on");
+        }
+        tables.schedules().put(e.schedule(), schedule.get().at(e.moment()).with(e.reason()));
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult expired(Tables tables, Event.SnapshotExpired e) {
+        Optional<SnapshotRow> row =
+                tables.snapshots()
+                        .get(new SnapshotKey(e.volume(), e.snapshot()))
+                        .filter(snapshot -> snapshot.schedule() != 0 && !snapshot.deleted());
+        if (row.isEmpty()) {
+            return new Stale("snapshot " + e.snapshot() + " is gone, or nobody's but people's");
+        }
+        CloneReferences.delete(tables, row.get());
+        return new Applied(new Answer.Done());
+    }
+
+    /** What became of a schedule's last snapshots; an empty reason says that they are taken. */
+    static void recordResult(Tables tables, SnapshotRow snapshot, String reason) {
+        tables.schedules()
+                .get(snapshot.schedule())
+                .filter(row -> !row.failure().equals(reason))
+                .ifPresent(row -> tables.schedules().put(row.id(), row.with(reason)));
+    }
+
+    /** A volume is no more; a schedule goes with its last one. */
+    static void forget(Tables tables, VolumeId volume) {
+        for (ScheduleRow row : tables.schedules().rows()) {
+            if (row.volumes().contains(volume)) {
+                ScheduleRow now = row.without(volume);
+                if (now.volumes().isEmpty()) {
+                    tables.schedules().remove(row.id());
+                } else {
+                    tables.schedules().put(row.id(), now);
+                }
+            }
+        }
+    }
+}

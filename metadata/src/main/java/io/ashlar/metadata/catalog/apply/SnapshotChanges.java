@@ -1,0 +1,105 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.EndedSnapshots;
+import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.Tables;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the planning, taking and ending of snapshots. */
+final class SnapshotChanges {
+
+    private SnapshotChanges() {}
+
+    static ApplyResult planned(Tables tables, Event.SnapshotsPlanned e) {
+        if (tables.requests().get(e.request()).isPresent()
+                || !fit(tables, e.expected(), e.snapshots())) {
+            return new Stale("the counters moved on, or a volume did");
+        }
+        tables.requests().put(e.request(), new VolumeId(e.snapshots().getFirst().id().value()));
+        put(tables, e.snapshots());
+        return new Applied(new Answer.Snapshots(e.snapshots()));
+    }
+
+    /** Whether the counters and volumes stand so, and the names are free. */
+    static boolean fit(TablesView tables, Counters expected, List<SnapshotRow> planned) {
+        return tables.cluster().next().equals(expected)
+                && planned.stream().allMatch(row -> fits(tables, row));
+    }
+
+    /** New ones, which are to be taken. */
+    static void put(Tables tables, List<SnapshotRow> planned) {
+        Counters next = tables.cluster().next();
+        tables.putCluster(tables.cluster().withNext(next.afterSnapshots(planned.size())));
+        for (SnapshotRow row : planned) {
+            tables.snapshots().put(row.key(), row);
+            tables.planned().put(row.id(), row.volume());
+            CloneReferences.acquire(tables, row.origin());
+        }
+    }
+
+    /** Whether its volume is there, inherits from where it did, and has none of this name. */
+    private static boolean fits(TablesView tables, SnapshotRow row) {
+        return tables.volumes()
+                .get(row.volume())
+                .filter(v -> !v.deleted() && v.origin().equals(row.origin()))
+                .filter(v ->
+                        Views.namedSnapshots(tables, v.id()).stream()
+                                .noneMatch(other -> other.name().equals(row.name())))
+                .isPresent();
+    }
+
+    static ApplyResult taken(Tables tables, Event.SnapshotTaken e) {
+        Optional<SnapshotRow> row =
+                tables.volumes()
+                        .get(e.volume())
+                        .map(VolumeRow::lease)
+                        .filter(lease -> lease.epoch() == e.epoch())
+                        .flatMap(_ ->
+                                tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())))
+                        .filter(snapshot -> SnapshotGroups.mayRecordPoint(snapshot, e.epoch()));
+        if (row.isEmpty()) {
+            return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
+        }
+        SnapshotRow sized = e.sizeBytes() == 0 ? row.get() : row.get().withSize(e.sizeBytes());
+        SnapshotRow cut = sized.taken(e.cuts());
+        if (cut.group().isPresent()) {
+            SnapshotGroupChanges.recordPoint(tables, cut);
+        } else {
+            tables.snapshots().put(cut.key(), cut);
+            tables.planned().remove(e.snapshot());
+            ScheduleChanges.recordResult(tables, cut, "");
+        }
+        return new Applied(new Answer.Done());
+    }
+
+    static ApplyResult deleted(Tables tables, Event.SnapshotDeleted e) {
+        Optional<SnapshotRow> row =
+                tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot()));
+        if (row.filter(snapshot -> !snapshot.deleted()).isEmpty()) {
+            return new Stale("snapshot " + e.snapshot() + " is gone");
+        }
+        CloneReferences.delete(tables, row.get());
+        return new Applied(new Answer.Done());
+    }
+
+    /** Takes rows out of the tables. */
+    static void end(Tables tables, List<SnapshotRow> snapshots) {
+        for (SnapshotRow row : snapshots) {
+            tables.snapshots().remove(row.key());
+            tables.planned().remove(row.id());
+            EndedSnapshots.add(tables, row.key());
+        }
+    }
+}

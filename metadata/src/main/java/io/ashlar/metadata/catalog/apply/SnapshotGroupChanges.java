@@ -1,0 +1,58 @@
+package io.ashlar.metadata.catalog.apply;
+
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Applied;
+import io.ashlar.metadata.catalog.apply.ApplyResult.Stale;
+import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotGroup.Stage;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.Tables;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the stages of a snapshot group, and the abandoning of planned snapshots. */
+final class SnapshotGroupChanges {
+
+    private SnapshotGroupChanges() {}
+
+    static ApplyResult advanced(Tables tables, Event.SnapshotAdvanced e) {
+        Optional<SnapshotRow> row =
+                SnapshotGroups.planned(tables, e.volume(), e.snapshot())
+                        .filter(planned -> planned.group().isPresent())
+                        .filter(planned ->
+                                SnapshotGroups.canAdvance(tables, planned, e.epoch(), e.stage()));
+        if (row.isEmpty()) {
+            return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
+        }
+        SnapshotGroup group = row.get().group().orElseThrow();
+        tables.snapshots().put(row.get().key(), row.get().inGroup(group.at(e.stage(), e.epoch())));
+        return new Applied(SnapshotGroups.answer(tables, group.first()));
+    }
+
+    /** One of a group is cut; with the last of them all are taken. */
+    static void recordPoint(Tables tables, SnapshotRow row) {
+        SnapshotGroup group = row.group().orElseThrow();
+        tables.snapshots().put(row.key(), row.inGroup(group.at(Stage.CUT, group.epoch())));
+        List<SnapshotRow> all = SnapshotGroups.planned(tables, group.first());
+        if (all.stream().allMatch(each -> !each.cuts().isEmpty())) {
+            ScheduleChanges.recordResult(tables, row, "");
+            for (SnapshotRow each : all) {
+                SnapshotGroup of = each.group().orElseThrow();
+                tables.snapshots().put(each.key(), each.inGroup(of.at(Stage.TAKEN, of.epoch())));
+                tables.planned().remove(each.id());
+            }
+        }
+    }
+
+    static ApplyResult givenUp(Tables tables, Event.SnapshotGivenUp e) {
+        Optional<SnapshotRow> row = SnapshotGroups.planned(tables, e.volume(), e.snapshot());
+        if (row.isEmpty()) {
+            return new Stale("snapshot " + e.snapshot() + " is not planned any more");
+        }
+        ScheduleChanges.recordResult(tables, row.get(), e.reason());
+        CloneReferences.delete(tables, row.get());
+        return new Applied(new Answer.Done());
+    }
+}

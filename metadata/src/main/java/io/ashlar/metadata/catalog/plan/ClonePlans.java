@@ -1,0 +1,95 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.config.ByteSize;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Origin;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
+
+/** Plans volumes that begin as what a snapshot shows. */
+final class ClonePlans {
+
+    /** One is read through the other: bounds how deep that goes. */
+    private static final int MAX_GENERATIONS = 16;
+
+    private ClonePlans() {}
+
+    static Decision clone(TablesView tables, LeaderView leader, Command.CloneSnapshot c) {
+        Optional<Decision> repeated = VolumePlans.repeated(tables, c.request(), c.name());
+        if (repeated.isPresent()) {
+            return repeated.get();
+        }
+        VolumeRow parent = SnapshotPlans.volume(tables, c.volume());
+        SnapshotRow snapshot = SnapshotPlans.snapshot(tables, parent, c.snapshot());
+        if (!snapshot.taken()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "snapshot '%s@%s' is not taken yet: try again in a moment"
+                            .formatted(c.volume(), c.snapshot()));
+        }
+        long size = c.sizeBytes() == 0 ? snapshot.sizeBytes() : c.sizeBytes();
+        if (size < snapshot.sizeBytes()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "clone '%s' cannot have %s: snapshot '%s@%s' has %s"
+                            .formatted(
+                                    c.name(),
+                                    new ByteSize(size),
+                                    c.volume(),
+                                    c.snapshot(),
+                                    new ByteSize(snapshot.sizeBytes())));
+        }
+        int generation = 1 + snapshot.origin().map(Origin::generation).orElse(0);
+        if (generation > MAX_GENERATIONS) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "snapshot '%s@%s' stands at the end of %d clones of clones: try again when they have copied what they inherit, or clone a newer one"
+                            .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
+        }
+        Origin origin = new Origin(parent.id(), snapshot.id(), generation);
+        return VolumePlans.create(
+                tables,
+                leader,
+                new Command.CreateVolume(
+                        c.request(),
+                        c.name(),
+                        size,
+                        parent.extentBytes(),
+                        // What it inherits is encrypted so, and is copied as it is.
+                        c.policy().withKey(parent.policy().key())),
+                Optional.of(origin));
+    }
+
+    static Decision copied(TablesView tables, Command.OriginCopied c) {
+        VolumeRow volume = LeasePlans.volume(tables, c.volume());
+        if (volume.origin().isEmpty()) {
+            return new Answered(new Answer.Done());
+        }
+        if (volume.lease().epoch() != c.epoch()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' is not in epoch %d any more".formatted(volume.name(), c.epoch()));
+        }
+        // Whoever is behind lacks what was copied: alone, by an override, it still needs the
+        // origin.
+        boolean allInSync =
+                volume.extents().stream()
+                        .map(id -> tables.extents().get(id).orElseThrow())
+                        .allMatch(extent -> extent.inSync().containsAll(extent.mirrors()));
+        if (!allInSync) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "a mirror of volume '%s' is not in sync yet".formatted(volume.name()));
+        }
+        return new Proposed(new Event.OriginLeft(c.volume(), c.epoch()));
+    }
+}

@@ -1,0 +1,109 @@
+package io.ashlar.metadata.catalog.plan;
+
+import static io.ashlar.metadata.catalog.plan.Decision.Answered;
+import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+
+/** Routes each command to the class that validates it and builds its event. */
+public final class CommandPlanner {
+
+    private CommandPlanner() {}
+
+    /** Plans a command. Only reads the tables; an invalid command yields a rejection. */
+    public static Decision plan(TablesView tables, LeaderView leader, Command command) {
+        try {
+            Decision plan = dispatch(tables, leader, command);
+            if (plan instanceof Proposed(Event event)) {
+                checkFeatureLevel(event, tables, leader);
+            }
+            return plan;
+        } catch (Refusal refusal) {
+            return new Answered(refusal.answer());
+        }
+    }
+
+    /**
+     * A peer halts at an event that it does not know. Once one of its level was written, all that
+     * belong to the group know it, also those that say nothing now.
+     */
+    private static void checkFeatureLevel(Event event, TablesView tables, LeaderView leader) {
+        if (event.level() <= tables.tally().level()) {
+            return;
+        }
+        List<String> behind = leader.peersBelow(event.level());
+        if (!behind.isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "not before all metadata peers run this version and have said so; these have not: %s"
+                            .formatted(String.join(", ", behind)));
+        }
+    }
+
+    private static Decision dispatch(TablesView tables, LeaderView leader, Command command) {
+        return switch (command) {
+            case Command.CreateVolume c -> VolumePlans.create(tables, leader, c);
+            case Command.GrowVolume c -> GrowthPlans.grow(tables, leader, c);
+            case Command.ConfigureVolume c -> PolicyPlans.configure(tables, leader, c);
+            case Command.PlanSnapshots c -> SnapshotPlans.plan(tables, leader, c);
+            case Command.SnapshotTaken c -> SnapshotPlans.taken(tables, leader, c);
+            case Command.DeleteSnapshot c -> SnapshotPlans.delete(tables, c);
+            case Command.AdvanceSnapshot c -> SnapshotGroupPlans.advance(tables, c);
+            case Command.GiveUpSnapshot c -> SnapshotGroupPlans.giveUp(tables, c);
+            case Command.SetSchedule c -> SchedulePlans.set(tables, leader, c);
+            case Command.RemoveSchedule c -> SchedulePlans.remove(tables, c);
+            case Command.FireSchedule c -> SchedulePlans.fire(tables, leader, c);
+            case Command.ExpireSnapshot c -> SchedulePlans.expire(tables, c);
+            case Command.SetJob c -> JobPlans.set(tables, leader, c);
+            case Command.RemoveJob c -> JobPlans.remove(tables, c);
+            case Command.RequestJob c -> JobPlans.request(tables, c);
+            case Command.StartJob c -> JobPlans.start(tables, leader, c);
+            case Command.EndJob c -> JobPlans.end(tables, c);
+            case Command.RecordBackup c -> JobPlans.record(tables, c);
+            case Command.RegisterRunner c -> JobPlans.register(tables, c);
+            case Command.RemoveRunner c -> JobPlans.remove(tables, c);
+            case Command.CloneSnapshot c -> ClonePlans.clone(tables, leader, c);
+            case Command.OriginCopied c -> ClonePlans.copied(tables, c);
+            case Command.PublishVolume c -> PublicationPlans.publish(tables, leader, c);
+            case Command.UnpublishVolume c -> PublicationPlans.unpublish(tables, c);
+            case Command.DeleteVolume c -> VolumePlans.delete(tables, c);
+            case Command.RegisterServer c -> ServerPlans.register(tables, leader, c);
+            case Command.ReportDevice c -> ServerPlans.report(tables, c);
+            case Command.RecordFlushes c -> RollbackPlans.recordFlushes(tables, c);
+            case Command.ReportRollback c -> RollbackPlans.reportRollback(tables, c);
+            case Command.ExpireServer c -> ServerPlans.expire(tables, c);
+            case Command.ReturnServer c -> ServerPlans.markReturned(tables, c);
+            case Command.AcquireLease c -> LeasePlans.acquire(tables, leader, c);
+            case Command.ReleaseLease c -> LeasePlans.release(tables, c);
+            case Command.ChangeMembers c -> MemberPlans.change(c);
+            case Command.OverrideInSync c -> OverridePlans.override(tables, c);
+            case Command.FormCluster c -> formCluster(tables, c);
+            case Command.DrainServer c -> ServerPlans.drain(tables, c);
+            case Command.RemoveServer c -> RemovalPlans.server(tables, c);
+            case Command.RemoveDevice c -> RemovalPlans.device(tables, c);
+            case Command.PlanMirrors c -> MirrorPlans.plan(tables, c);
+            case Command.Configure c ->
+                    tables.cluster().settings().equals(c.settings())
+                            ? new Answered(new Answer.Done())
+                            : new Proposed(new Event.SettingsChanged(c.settings()));
+        };
+    }
+
+    private static Decision formCluster(TablesView tables, Command.FormCluster c) {
+        if (tables.cluster().id().isEmpty()) {
+            return new Proposed(new Event.ClusterFormed(c.cluster()));
+        }
+        if (tables.cluster().id().get().equals(c.cluster())) {
+            return new Answered(new Answer.Done());
+        }
+        throw new Refusal(
+                ErrorCode.CONFLICT, "the cluster is " + tables.cluster().id().get() + " already");
+    }
+}

@@ -1,0 +1,251 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.BackupTask;
+import io.ashlar.metadata.model.Counters;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.JobState;
+import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Plans the commands of jobs and runners. */
+final class JobPlans {
+    /** Bound the answer that lists jobs and runners. */
+    static final int MAX_JOBS = 1000;
+
+    static final int MAX_RUNNERS = 256;
+    private static final int MAX_TEXT = 500;
+    private static final long DAY = Duration.ofDays(1).toSeconds();
+    private static final Decision DONE = new Answered(new Answer.Done());
+
+    private JobPlans() {}
+
+    static Decision set(TablesView tables, LeaderView leader, Command.SetJob c) {
+        List<VolumeId> volumes = SchedulePlans.volumes(tables, c.volumes());
+        check(c.recurrence());
+        check(tables, c.task(), volumes);
+        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.SNAPSHOTS, "snapshots");
+        Counters next = tables.cluster().next();
+        JobRow job =
+                new JobRow(
+                        next.nextVolume(),
+                        volumes,
+                        c.recurrence(),
+                        c.task(),
+                        JobState.created(c.atMillis()));
+        List<JobRow> all = tables.jobs().rows();
+        Optional<JobRow> before = all.stream().filter(job::excludes).findFirst();
+        if (before.isEmpty()) {
+            if (all.size() >= MAX_JOBS) {
+                throw invalid(
+                        "a cluster has at most %d backup schedules: name several volumes in one"
+                                .formatted(MAX_JOBS));
+            }
+            return new Proposed(new Event.JobSet(next, job));
+        }
+        if (!Set.copyOf(before.get().volumes()).equals(Set.copyOf(volumes))) {
+            throw new Refusal(
+                    ErrorCode.ALREADY_EXISTS,
+                    "%s already has a schedule for the volumes %s: name exactly these to change it, or remove it with 'ashlar backup unschedule'"
+                            .formatted(
+                                    c.task().store(),
+                                    String.join(",", names(tables, before.get()))));
+        }
+        JobRow changed = job.withId(before.get().id()).with(before.get().state());
+        return changed.equals(before.get())
+                ? new Answered(JobRule.answer(tables, changed))
+                : new Proposed(new Event.JobSet(next, changed));
+    }
+
+    private static void check(Recurrence recurrence) {
+        if (recurrence.every().seconds() > 366 * DAY) {
+            throw invalid(
+                    "the period of a backup schedule is at most a year, not " + recurrence.every());
+        }
+        if (recurrence.atSeconds() < 0 || recurrence.atSeconds() >= DAY) {
+            throw invalid(recurrence.atSeconds() + " s after midnight is not a time of day");
+        }
+    }
+
+    private static void check(TablesView tables, BackupTask task, List<VolumeId> volumes) {
+        checkText("the store's location", task.store());
+        BackupTask.Keep keep = task.keep();
+        if (IntStream.of(keep.last(), keep.hourly(), keep.daily(), keep.weekly(), keep.monthly())
+                .anyMatch(count -> count < 0)) {
+            throw invalid("the number of backups to keep cannot be negative");
+        }
+        if (!task.keyFile().isEmpty()) {
+            checkText("the key file's path", task.keyFile());
+            return;
+        }
+        for (VolumeId id : volumes) {
+            VolumeRow volume = tables.volumes().get(id).orElseThrow();
+            if (volume.policy().key().isPresent()) {
+                throw invalid(
+                        "volume '%s' is encrypted, so its backups must be, too: add --key FILE"
+                                .formatted(volume.name()));
+            }
+        }
+    }
+
+    private static void checkText(String what, String text) {
+        if (text.isBlank()
+                || text.length() > MAX_TEXT
+                || text.chars().anyMatch(Character::isISOControl)) {
+            throw invalid("%s must be one line of 1 to %d characters".formatted(what, MAX_TEXT));
+        }
+    }
+
+    static Decision remove(TablesView tables, Command.RemoveJob c) {
+        return tables.jobs().get(c.job()).isEmpty()
+                ? DONE
+                : new Proposed(new Event.JobRemoved(c.job()));
+    }
+
+    static Decision request(TablesView tables, Command.RequestJob c) {
+        JobState state = job(tables, c.job()).state();
+        return state.requested() || state.epoch() != c.epoch()
+                ? DONE
+                : new Proposed(new Event.JobRequested(c.job(), c.epoch()));
+    }
+
+    static Decision start(TablesView tables, LeaderView leader, Command.StartJob c) {
+        JobRow job = job(tables, c.job());
+        if (!job.state().idleAfter(c.epoch())
+                || tables.runners().get(c.runner()).filter(row -> row.job() == 0).isEmpty()) {
+            throw new Refusal(ErrorCode.CONFLICT, "the job or the runner is not idle");
+        }
+        String name = "backup-" + SchedulePlans.time(c.now()) + "-" + job.id();
+        List<Command.WantedSnapshot> wanted =
+                names(tables, job).stream()
+                        .map(volume -> new Command.WantedSnapshot(volume, name))
+                        .toList();
+        try {
+            List<SnapshotRow> rows =
+                    SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
+                            .map(row -> row.of(job.id()))
+                            .toList();
+            return new Proposed(
+                    new Event.JobStarted(
+                            job.id(),
+                            c.epoch(),
+                            c.runner(),
+                            c.now(),
+                            tables.cluster().next(),
+                            rows));
+        } catch (Refusal refusal) {
+            Answer.Rejected why = refusal.answer();
+            if (why.code() == ErrorCode.UNAVAILABLE) {
+                throw refusal; // a new leader has to hear from all servers first
+            }
+            return new Proposed(
+                    new Event.JobNotStarted(job.id(), c.epoch(), c.now(), oneLine(why.message())));
+        }
+    }
+
+    static Decision end(TablesView tables, Command.EndJob c) {
+        if (!c.complete() && c.failure().isBlank()) {
+            throw invalid("a failed run needs a reason");
+        }
+        String failure = oneLine(c.failure());
+        JobState state = job(tables, c.job()).state();
+        if (state.idleAfter(c.epoch()) && state.failure().equals(failure)) {
+            return DONE; // a repetition
+        }
+        checkRunning(tables, c.job(), c.epoch());
+        return new Proposed(new Event.JobEnded(c.job(), c.epoch(), c.complete(), failure));
+    }
+
+    static Decision record(TablesView tables, Command.RecordBackup c) {
+        BackupRow backup = c.backup();
+        if (c.job() != 0) {
+            checkRunning(tables, c.job(), c.epoch());
+        }
+        if (!JobRule.isAlive(tables, backup.volume())) {
+            throw new Refusal(ErrorCode.NOT_FOUND, "no volume with id " + backup.volume());
+        }
+        checkText("the store's location", backup.store());
+        checkText("the backup's name", backup.name());
+        if (backup.snapshot().value() >= tables.cluster().next().nextVolume()) {
+            throw invalid("there never was a snapshot with id " + backup.snapshot());
+        }
+        return c.job() == 0 && !JobRule.isNewest(tables, backup)
+                ? DONE
+                : new Proposed(new Event.BackupRecorded(backup, c.job(), c.epoch()));
+    }
+
+    static Decision register(TablesView tables, Command.RegisterRunner c) {
+        if (c.runner() <= 0) {
+            throw invalid("a runner's id is above 0, not " + c.runner());
+        }
+        VolumePlans.checkName("runner", c.name());
+        if (tables.runners().get(c.runner()).isPresent()) {
+            return DONE;
+        }
+        if (tables.runners().rows().size() >= MAX_RUNNERS) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT, "a cluster has at most %d runners".formatted(MAX_RUNNERS));
+        }
+        return new Proposed(new Event.RunnerRegistered(c.runner(), c.name()));
+    }
+
+    static Decision remove(TablesView tables, Command.RemoveRunner c) {
+        String what = c.expired() ? "stopped sending heartbeats" : "was shut down";
+        return tables.runners()
+                .get(c.runner())
+                .<Decision>map(row ->
+                        new Proposed(
+                                new Event.RunnerRemoved(
+                                        row.id(), "runner '%s' %s".formatted(row.name(), what))))
+                .orElse(DONE);
+    }
+
+    private static void checkRunning(TablesView tables, long job, long epoch) {
+        if (JobRule.running(tables, job, epoch).isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.FENCED,
+                    "run %d of backup schedule %d has ended".formatted(epoch, job));
+        }
+    }
+
+    private static JobRow job(TablesView tables, long id) {
+        return tables.jobs()
+                .get(id)
+                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no backup schedule " + id));
+    }
+
+    private static List<String> names(TablesView tables, JobRow job) {
+        return job.volumes().stream().map(id -> Views.name(tables, id)).toList();
+    }
+
+    /** A failure may quote whatever a store has answered. */
+    private static String oneLine(String text) {
+        String line = text.replaceAll("\\p{Cc}+", " ").strip();
+        return line.codePointCount(0, line.length()) <= MAX_TEXT
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, MAX_TEXT)) + "...";
+    }
+
+    private static Refusal invalid(String message) {
+        return new Refusal(ErrorCode.INVALID, message);
+    }
+}

@@ -1,0 +1,114 @@
+package io.ashlar.metadata.catalog.plan;
+
+import static io.ashlar.metadata.catalog.plan.Decision.Answered;
+import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.KeyHolders;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.LeaseRule;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.LeaseBasis;
+import io.ashlar.metadata.model.Lease;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
+
+/** Plans grants and releases of leases (protocol.md, "Coordinator to metadata group"; H13). */
+final class LeasePlans {
+
+    private LeasePlans() {}
+
+    static Decision acquire(TablesView tables, LeaderView leader, Command.AcquireLease c) {
+        VolumeRow volume = volume(tables, c.volume());
+        checkAbilities(tables, leader, volume, c.holder().server());
+        // A delayed request of a dead process must not take the volume from its successor.
+        ServerPlans.process(tables, c.holder().server(), c.holder().nonce());
+        Lease lease = volume.lease();
+        if (lease.holder().equals(Optional.of(c.holder()))) {
+            return new Answered(
+                    new Answer.LeaseGranted(
+                            lease.epoch(), Views.volume(tables, c.volume()).orElseThrow()));
+        }
+        LeaseBasis basis =
+                LeaseRule.basis(tables, lease)
+                        .or(() -> c.force() ? Optional.of(LeaseBasis.FORCED) : Optional.empty())
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.HELD,
+                                        LeaseRule.describeHolder(tables, volume)
+                                                + "; attach there, or hand it over"));
+        KeyHolders.check(leader.reports(), volume, c.holder().server());
+        return new Proposed(new Event.LeaseGranted(c.volume(), lease.epoch(), c.holder(), basis));
+    }
+
+    /**
+     * Under a coordinator that knows no snapshots mirrors would come back without them, and one
+     * that knows no publications lets everybody in. One that knows no keys would write what clients
+     * wrote.
+     */
+    private static void checkAbilities(
+            TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {
+        ServerReport report = leader.reports().get(server);
+        boolean published = !volume.publications().rows().isEmpty();
+        boolean encrypted = volume.policy().key().isPresent();
+        if (report == null && (volume.origin().isPresent() || published || encrypted)) {
+            throw new Refusal(
+                    ErrorCode.UNAVAILABLE,
+                    "volume '%s' is %s, and server '%s' has not said yet whether it knows such: try again in a moment"
+                            .formatted(
+                                    volume.name(),
+                                    encrypted ? "encrypted" : published ? "published" : "a clone",
+                                    server));
+        }
+        if (report != null && report.abilities() < ServerReport.ENCRYPTION && encrypted) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "volume '%s' is encrypted, and server '%s' runs a version that would not do so: upgrade it"
+                            .formatted(volume.name(), server));
+        }
+        if (report != null
+                && report.abilities() < ServerReport.SNAPSHOTS
+                && (volume.origin().isPresent()
+                        || !Views.snapshots(tables, volume.id()).isEmpty())) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "volume '%s' has snapshots or is a clone, and server '%s' runs a version without them: upgrade it"
+                            .formatted(volume.name(), server));
+        }
+        if (report != null && report.abilities() < ServerReport.PUBLICATIONS && published) {
+            throw new Refusal(
+                    ErrorCode.WRONG_VERSION,
+                    "volume '%s' is published to nodes, and server '%s' runs a version that lets everybody in: upgrade it"
+                            .formatted(volume.name(), server));
+        }
+    }
+
+    static Decision release(TablesView tables, Command.ReleaseLease c) {
+        VolumeRow volume = volume(tables, c.volume());
+        Lease lease = volume.lease();
+        if (lease.equals(new Lease(c.epoch(), Optional.of(c.holder())))) {
+            return new Proposed(new Event.LeaseReleased(c.volume(), c.holder(), c.epoch()));
+        }
+        if (lease.equals(new Lease(c.epoch(), Optional.empty()))) {
+            return new Answered(new Answer.Done());
+        }
+        throw new Refusal(
+                ErrorCode.CONFLICT,
+                "volume '%s' is not held by this process of server '%s' in epoch %d: its epoch is %d"
+                        .formatted(volume.name(), c.holder().server(), c.epoch(), lease.epoch()));
+    }
+
+    static VolumeRow volume(TablesView tables, VolumeId id) {
+        return tables.volumes()
+                .get(id)
+                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no volume with id " + id));
+    }
+}

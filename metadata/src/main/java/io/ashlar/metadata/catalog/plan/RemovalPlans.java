@@ -1,0 +1,109 @@
+package io.ashlar.metadata.catalog.plan;
+
+import static io.ashlar.metadata.catalog.plan.Decision.Proposed;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Plans the removal of servers and devices that will not return. There is no way to force one:
+ * while mirrors are placed there, an operator may need them.
+ */
+final class RemovalPlans {
+
+    private static final int MAX_NAMED = 3;
+
+    private RemovalPlans() {}
+
+    static Decision server(TablesView tables, Command.RemoveServer c) {
+        ServerRow row =
+                tables.servers()
+                        .get(c.server())
+                        .orElseThrow(() ->
+                                new Refusal(ErrorCode.NOT_FOUND, "no server '" + c.server() + "'"));
+        if (row.state() == ServerState.ALIVE) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "server '%s' is alive: drain it, stop it, and remove it then"
+                            .formatted(c.server()));
+        }
+        refuseIfNeeded(
+                tables,
+                "server '" + c.server() + "'",
+                tables.devices().rows().stream()
+                        .filter(device -> device.server().equals(c.server()))
+                        .map(DeviceRow::id)
+                        .collect(Collectors.toSet()));
+        return new Proposed(new Event.ServerRemoved(c.server(), row.nonce()));
+    }
+
+    static Decision device(TablesView tables, Command.RemoveDevice c) {
+        DeviceRow row =
+                tables.devices()
+                        .get(c.device())
+                        .filter(device -> device.server().equals(c.server()))
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND,
+                                        "server '%s' has no device %s"
+                                                .formatted(c.server(), c.device())));
+        String what = "device %s of server '%s'".formatted(row.path(), c.server());
+        if (row.state() == DeviceState.ONLINE) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    what + " is online: start its server without it, and remove it then");
+        }
+        refuseIfNeeded(tables, what, Set.of(c.device()));
+        return new Proposed(new Event.DeviceRemoved(c.server(), c.device()));
+    }
+
+    private static void refuseIfNeeded(TablesView tables, String what, Set<DeviceId> devices) {
+        if (devices.stream().noneMatch(device -> Views.holdsMirrors(tables, device))) {
+            return;
+        }
+        Set<String> volumes = new TreeSet<>();
+        Set<String> only = new TreeSet<>();
+        for (DeviceId device : devices) {
+            tables.placed()
+                    .scan(
+                            DeviceMirror.first(device),
+                            DeviceMirror.last(device),
+                            (key, at) -> {
+                                String name = Views.name(tables, at.volume());
+                                volumes.add(name);
+                                ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+                                if (extent.inSync().equals(List.of(key.mirror()))) {
+                                    only.add(name);
+                                }
+                            });
+        }
+        throw new Refusal(
+                ErrorCode.IN_USE,
+                only.isEmpty()
+                        ? "%s still has mirrors, of volumes %s: they are made anew on other servers after the time of 'ashlar settings --repair-after', or at once when the server is drained"
+                                .formatted(what, named(volumes))
+                        : "%s has the only current copy of volumes %s: bring it back, or delete them"
+                                .formatted(what, named(only)));
+    }
+
+    private static String named(Set<String> volumes) {
+        String first = volumes.stream().limit(MAX_NAMED).collect(Collectors.joining(", "));
+        int more = volumes.size() - MAX_NAMED;
+        return more > 0 ? first + " and " + more + " more" : first;
+    }
+}

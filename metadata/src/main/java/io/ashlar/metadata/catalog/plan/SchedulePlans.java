@@ -1,0 +1,176 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.TablesView;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+
+/** Plans schedules of snapshots, and what they ask for. */
+final class SchedulePlans {
+
+    /** Sorts, and says that it is UTC. */
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'");
+
+    private static final long DAY = Duration.ofDays(1).toSeconds();
+    private static final long MAX_PERIOD_SECONDS = 366 * DAY;
+
+    private SchedulePlans() {}
+
+    /** The ids of volumes that are to be captured at one instant. */
+    static List<VolumeId> volumes(TablesView tables, List<String> names) {
+        if (names.isEmpty() || names.size() > SnapshotPlans.MAX_PER_GROUP) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "name 1 to %d volumes, not %d"
+                            .formatted(SnapshotPlans.MAX_PER_GROUP, names.size()));
+        }
+        List<VolumeId> volumes =
+                names.stream().map(name -> SnapshotPlans.volume(tables, name).id()).toList();
+        if (new HashSet<>(volumes).size() < volumes.size()) {
+            throw new Refusal(ErrorCode.INVALID, "a volume is named twice");
+        }
+        return volumes;
+    }
+
+    static Decision set(TablesView tables, LeaderView leader, Command.SetSchedule c) {
+        List<VolumeId> volumes = volumes(tables, c.volumes());
+        if (c.every().seconds() > MAX_PERIOD_SECONDS || c.atSeconds() < 0 || c.atSeconds() >= DAY) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "snapshots are taken every year at least, and begin at a time of a day");
+        }
+        Optional<ScheduleRow> before = sameVolumes(tables, c, volumes);
+        checkKeep(tables, c, volumes, before);
+        SnapshotPlans.checkServers(tables, leader.reports(), ServerReport.SNAPSHOTS, "snapshots");
+        ScheduleRow row =
+                new ScheduleRow(
+                        before.map(ScheduleRow::id).orElse(tables.cluster().next().nextVolume()),
+                        volumes,
+                        c.every(),
+                        c.atSeconds(),
+                        c.keep(),
+                        before.map(ScheduleRow::lastMillis).orElse(0L),
+                        before.map(ScheduleRow::failure).orElse(""));
+        return before.filter(row::equals).isPresent()
+                ? new Answered(new Answer.Schedules(List.of(row)))
+                : new Proposed(new Event.ScheduleSet(tables.cluster().next(), row));
+    }
+
+    /** The schedule that is to change; none may have only some of the volumes. */
+    private static Optional<ScheduleRow> sameVolumes(
+            TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
+        for (ScheduleRow row : tables.schedules().rows()) {
+            if (!row.every().equals(c.every())) {
+                continue;
+            }
+            if (new HashSet<>(row.volumes()).equals(new HashSet<>(volumes))) {
+                return Optional.of(row);
+            }
+            Optional<String> common =
+                    row.volumes().stream()
+                            .filter(volumes::contains)
+                            .findFirst()
+                            .map(id -> Views.name(tables, id));
+            if (common.isPresent()) {
+                throw new Refusal(
+                        ErrorCode.ALREADY_EXISTS,
+                        "volume '%s' has a schedule of %s already, for %s: end it first with 'ashlar snapshot unschedule'"
+                                .formatted(common.get(), c.every(), names(tables, row)));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** All schedules of a volume together must fit, and the one that each takes before one goes. */
+    private static void checkKeep(
+            TablesView tables,
+            Command.SetSchedule c,
+            List<VolumeId> volumes,
+            Optional<ScheduleRow> before) {
+        if (c.keep() < 1) {
+            throw new Refusal(ErrorCode.INVALID, "keep at least 1 snapshot, not " + c.keep());
+        }
+        for (VolumeId volume : volumes) {
+            long others =
+                    tables.schedules().rows().stream()
+                            .filter(row -> before.filter(row::equals).isEmpty())
+                            .filter(row -> row.volumes().contains(volume))
+                            .mapToLong(row -> row.keep() + 1L)
+                            .sum();
+            if (others + c.keep() >= SnapshotPlans.MAX_PER_VOLUME) {
+                throw new Refusal(
+                        ErrorCode.INVALID,
+                        "volume '%s' can keep %d snapshots of this schedule at most"
+                                .formatted(
+                                        Views.name(tables, volume),
+                                        SnapshotPlans.MAX_PER_VOLUME - 1 - others));
+            }
+        }
+    }
+
+    static String names(TablesView tables, ScheduleRow row) {
+        return String.join(",", row.volumes().stream().map(id -> Views.name(tables, id)).toList());
+    }
+
+    static Decision remove(TablesView tables, Command.RemoveSchedule c) {
+        if (tables.schedules().get(c.schedule()).isEmpty()) {
+            throw new Refusal(ErrorCode.NOT_FOUND, "no schedule " + c.schedule());
+        }
+        return new Proposed(new Event.ScheduleRemoved(c.schedule(), c.snapshots()));
+    }
+
+    /** What cannot be taken now is not tried again until the next moment, and people hear why. */
+    static Decision fire(TablesView tables, LeaderView leader, Command.FireSchedule c) {
+        ScheduleRow schedule =
+                tables.schedules()
+                        .get(c.schedule())
+                        .filter(row -> row.lastMillis() != c.moment())
+                        .orElseThrow(() -> new Refusal(ErrorCode.CONFLICT, "it was done"));
+        String name = "auto-" + time(c.now()) + "-" + schedule.every();
+        List<Command.WantedSnapshot> wanted =
+                schedule.volumes().stream()
+                        .map(id -> new Command.WantedSnapshot(Views.name(tables, id), name))
+                        .toList();
+        try {
+            List<SnapshotRow> rows =
+                    SnapshotPlans.rows(tables, leader, wanted, c.now(), true).stream()
+                            .map(row -> row.of(schedule.id()))
+                            .toList();
+            return new Proposed(
+                    new Event.ScheduleFired(
+                            schedule.id(), c.moment(), tables.cluster().next(), rows));
+        } catch (Refusal refusal) {
+            Answer.Rejected why = refusal.answer();
+            if (why.code() == ErrorCode.UNAVAILABLE) {
+                throw refusal; // a new leader has to hear from all servers first
+            }
+            return new Proposed(new Event.ScheduleFailed(schedule.id(), c.moment(), why.message()));
+        }
+    }
+
+    static String time(long millis) {
+        return LocalDateTime.ofEpochSecond(millis / 1000, 0, ZoneOffset.UTC).format(TIME);
+    }
+
+    static Decision expire(TablesView tables, Command.ExpireSnapshot c) {
+        return new Proposed(new Event.SnapshotExpired(c.volume(), c.snapshot(), c.device()));
+    }
+}

@@ -1,0 +1,86 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotGroup.Stage;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Plans the stages of a snapshot group, and abandons snapshots that are not taken yet. */
+final class SnapshotGroupPlans {
+
+    private SnapshotGroupPlans() {}
+
+    static Decision advance(TablesView tables, Command.AdvanceSnapshot c) {
+        SnapshotRow row =
+                SnapshotGroups.planned(tables, c.volume(), c.snapshot())
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND,
+                                        "snapshot " + c.snapshot() + " is not to be taken"));
+        SnapshotGroup group =
+                row.group()
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.INVALID,
+                                        "snapshot " + c.snapshot() + " is of no group"));
+        if (group.epoch() == c.epoch() && group.stage().compareTo(c.stage()) >= 0) {
+            return new Answered(SnapshotGroups.answer(tables, group.first())); // a repetition
+        }
+        if (!SnapshotGroups.canAdvance(tables, row, c.epoch(), c.stage())) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "snapshot %s is %s in epoch %d, and cannot be %s in epoch %d"
+                            .formatted(
+                                    c.snapshot(),
+                                    group.stage(),
+                                    group.epoch(),
+                                    c.stage(),
+                                    c.epoch()));
+        }
+        return new Proposed(
+                new Event.SnapshotAdvanced(c.volume(), c.snapshot(), c.epoch(), c.stage()));
+    }
+
+    static Decision giveUp(TablesView tables, Command.GiveUpSnapshot c) {
+        Optional<SnapshotRow> row = SnapshotGroups.planned(tables, c.volume(), c.snapshot());
+        if (row.isEmpty()) {
+            return new Answered(new Answer.Done());
+        }
+        String missing =
+                SnapshotGroups.withGroup(tables, row.get()).stream()
+                        .filter(other -> other.group().isPresent())
+                        .filter(other -> isBehind(other.group().get()))
+                        .map(other -> tables.volumes().get(other.volume()).orElseThrow())
+                        .map(SnapshotGroupPlans::withHolder)
+                        .collect(Collectors.joining(", "));
+        return new Proposed(
+                new Event.SnapshotGivenUp(
+                        c.volume(),
+                        c.snapshot(),
+                        missing.isEmpty() ? c.reason() : c.reason() + ", not so " + missing));
+    }
+
+    private static boolean isBehind(SnapshotGroup group) {
+        return group.stage().compareTo(Stage.HOLDING) < 0;
+    }
+
+    private static String withHolder(VolumeRow volume) {
+        return volume.lease()
+                .holder()
+                .map(Holder::server)
+                .map(server -> "'%s' on server '%s'".formatted(volume.name(), server))
+                .orElseGet(() -> "'%s', which nobody coordinates".formatted(volume.name()));
+    }
+}

@@ -1,0 +1,298 @@
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.plan.Decision.Answered;
+import io.ashlar.metadata.catalog.plan.Decision.Proposed;
+import io.ashlar.metadata.catalog.rules.JobRule;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Refusal;
+import io.ashlar.metadata.catalog.rules.SnapshotGroups;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.SnapshotGroup;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Plans snapshots: which are to be taken, which are, which end. */
+public final class SnapshotPlans {
+
+    /** Of one volume: bounds what every answer with its view carries. */
+    public static final int MAX_PER_VOLUME = 250;
+
+    /** With one request: bounds one event. */
+    public static final int MAX_PER_REQUEST = 1000;
+
+    /** Of several volumes at one instant: all wait for the slowest. */
+    public static final int MAX_PER_GROUP = 100;
+
+    private SnapshotPlans() {}
+
+    static Decision plan(TablesView tables, LeaderView leader, Command.PlanSnapshots c) {
+        Optional<VolumeId> made = tables.requests().get(c.request());
+        if (made.isPresent()) {
+            return new Answered(repeated(tables, c, made.get().value()));
+        }
+        return new Proposed(
+                new Event.SnapshotsPlanned(
+                        c.request(),
+                        tables.cluster().next(),
+                        rows(tables, leader, c.snapshots(), c.atMillis(), c.together())));
+    }
+
+    /** The rows of new snapshots, with the next ids. */
+    static List<SnapshotRow> rows(
+            TablesView tables,
+            LeaderView leader,
+            List<Command.WantedSnapshot> snapshots,
+            long atMillis,
+            boolean together) {
+        int most = together ? MAX_PER_GROUP : MAX_PER_REQUEST;
+        if (snapshots.isEmpty() || snapshots.size() > most) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "name 1 to %d snapshots at once, not %d".formatted(most, snapshots.size()));
+        }
+        long next = tables.cluster().next().nextVolume();
+        List<SnapshotRow> rows = new ArrayList<>();
+        for (Command.WantedSnapshot wanted : snapshots) {
+            VolumeRow volume = volume(tables, wanted.volume());
+            VolumePlans.checkName("snapshot", wanted.name());
+            List<SnapshotRow> others = new ArrayList<>(Views.snapshots(tables, volume.id()));
+            int before = others.size();
+            others.removeIf(SnapshotRow::deleted);
+            int deleted = before - others.size();
+            for (SnapshotRow row : rows) {
+                if (row.volume().equals(volume.id())) {
+                    refuseDuplicateInGroup(volume, together);
+                    others.add(row);
+                }
+            }
+            checkFree(volume, wanted.name(), others, deleted);
+            rows.add(
+                    new SnapshotRow(
+                                    new SnapshotId(next + rows.size()),
+                                    volume.id(),
+                                    wanted.name(),
+                                    volume.sizeBytes(),
+                                    atMillis,
+                                    List.of())
+                            .withOrigin(volume.origin()));
+        }
+        checkServers(tables, leader.reports(), ServerReport.SNAPSHOTS, "snapshots");
+        return together && rows.size() > 1 ? grouped(rows) : rows;
+    }
+
+    private static List<SnapshotRow> grouped(List<SnapshotRow> rows) {
+        SnapshotGroup group =
+                new SnapshotGroup(
+                        rows.getFirst().id(), rows.size(), SnapshotGroup.Stage.PLANNED, 0);
+        return rows.stream().map(row -> row.inGroup(group)).toList();
+    }
+
+    private static void refuseDuplicateInGroup(VolumeRow volume, boolean together) {
+        if (together) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "volume '%s' is named twice: one instant needs one snapshot of it"
+                            .formatted(volume.name()));
+        }
+    }
+
+    /** What a request made that comes again; ids in a row from the first. */
+    private static Answer repeated(TablesView tables, Command.PlanSnapshots c, long first) {
+        List<SnapshotRow> rows = new ArrayList<>();
+        for (Command.WantedSnapshot wanted : c.snapshots()) {
+            SnapshotId id = new SnapshotId(first + rows.size());
+            Optional<SnapshotRow> row =
+                    tables.names()
+                            .get(wanted.volume())
+                            .flatMap(v -> tables.snapshots().get(new SnapshotKey(v, id)))
+                            .filter(snapshot -> !snapshot.deleted());
+            if (row.isEmpty()) {
+                return new Answer.Rejected(
+                        ErrorCode.CONFLICT,
+                        "snapshot '%s@%s' was planned by this request and deleted"
+                                .formatted(wanted.volume(), wanted.name()));
+            }
+            rows.add(row.get());
+        }
+        return new Answer.Snapshots(rows);
+    }
+
+    static VolumeRow volume(TablesView tables, String name) {
+        return tables.names()
+                .get(name)
+                .flatMap(tables.volumes()::get)
+                .orElseThrow(() -> new Refusal(ErrorCode.NOT_FOUND, "no volume '" + name + "'"));
+    }
+
+    private static void checkFree(
+            VolumeRow volume, String name, List<SnapshotRow> others, int deleted) {
+        if (others.stream().anyMatch(row -> row.name().equals(name))) {
+            throw new Refusal(
+                    ErrorCode.ALREADY_EXISTS,
+                    "snapshot '%s@%s' exists; choose another name or delete it first"
+                            .formatted(volume.name(), name));
+        }
+        int all = others.size() + deleted;
+        if (all >= MAX_PER_VOLUME && others.isEmpty()) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "clones still copy from %d deleted snapshots of volume '%s', which is the most: try again later"
+                            .formatted(all, volume.name()));
+        }
+        if (all >= MAX_PER_VOLUME) {
+            throw new Refusal(
+                    ErrorCode.INVALID,
+                    "volume '%s' has %d snapshots, which is the most: delete one first, for example '%s@%s', the oldest"
+                            .formatted(
+                                    volume.name(),
+                                    others.size(),
+                                    volume.name(),
+                                    others.getFirst().name()));
+        }
+    }
+
+    /** Any server may come to hold a mirror of the volume, and would lose what it does not know. */
+    static void checkServers(
+            TablesView tables, Map<ServerId, ServerReport> reports, int ability, String what) {
+        List<ServerId> alive =
+                tables.servers().rows().stream()
+                        .filter(row -> row.state() == ServerState.ALIVE)
+                        .map(ServerRow::id)
+                        .toList();
+        for (ServerId server : alive) {
+            ServerReport report = reports.get(server);
+            if (report == null) {
+                throw new Refusal(
+                        ErrorCode.UNAVAILABLE,
+                        "server '%s' has not said yet whether it knows %s: try again in a moment"
+                                .formatted(server, what));
+            }
+            if (report.abilities() < ability) {
+                throw new Refusal(
+                        ErrorCode.WRONG_VERSION,
+                        "server '%s' runs a version without %s%s: upgrade it first"
+                                .formatted(
+                                        server,
+                                        what,
+                                        report.version().isEmpty()
+                                                ? ""
+                                                : " (" + report.version() + ")"));
+            }
+        }
+    }
+
+    static Decision taken(TablesView tables, LeaderView leader, Command.SnapshotTaken c) {
+        SnapshotRow row =
+                tables.snapshots()
+                        .get(new SnapshotKey(c.volume(), c.snapshot()))
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND,
+                                        "volume %s has no snapshot %s"
+                                                .formatted(c.volume(), c.snapshot())));
+        if (!row.cuts().isEmpty() && row.cuts().equals(c.cuts())) {
+            return new Answered(new Answer.Done());
+        }
+        VolumeRow volume = tables.volumes().get(c.volume()).orElseThrow();
+        if (!SnapshotGroups.mayRecordPoint(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "snapshot '%s@%s' is not what was cut in epoch %d"
+                            .formatted(volume.name(), row.name(), c.epoch()));
+        }
+        if (!covers(volume, row, c.cuts())) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "snapshot '%s@%s' was not cut in all extents that the volume had when it was asked for"
+                            .formatted(volume.name(), row.name()));
+        }
+        if (volume.sizeBytes() != row.sizeBytes()) {
+            return takenAfterGrowth(tables, leader, volume, row, c);
+        }
+        return new Proposed(new Event.SnapshotTaken(c.volume(), c.snapshot(), c.epoch(), c.cuts()));
+    }
+
+    /**
+     * A snapshot has the size of the epoch that took it. With the planned size it would hide writes
+     * that precede its snapshot point, and no later list of changes would have them either.
+     */
+    private static Decision takenAfterGrowth(
+            TablesView tables,
+            LeaderView leader,
+            VolumeRow volume,
+            SnapshotRow row,
+            Command.SnapshotTaken c) {
+        // The tables do not record the size of an epoch during which the volume changed. That epoch
+        // is about to end, and the next one takes the snapshot.
+        if (volume.grownIn() == c.epoch() || c.cuts().size() != volume.extents().size()) {
+            throw new Refusal(
+                    ErrorCode.CONFLICT,
+                    "volume '%s' has grown since snapshot '%s' was planned, and epoch %d may not have the new size"
+                            .formatted(volume.name(), row.name(), c.epoch()));
+        }
+        Event taken =
+                new Event.SnapshotTaken(
+                        c.volume(), c.snapshot(), c.epoch(), c.cuts(), volume.sizeBytes());
+        if (tables.tally().level() >= taken.level() || leader.allPeersSupport(taken.level())) {
+            return new Proposed(taken);
+        }
+        return new Proposed(
+                new Event.SnapshotGivenUp(
+                        c.volume(),
+                        c.snapshot(),
+                        "the volume grew meanwhile, and not all metadata peers are known to support that; create the snapshot again"));
+    }
+
+    /** A volume may grow before its coordinator knows, and before a snapshot is taken. */
+    private static boolean covers(VolumeRow volume, SnapshotRow row, List<ExtentCut> cuts) {
+        long needed = (row.sizeBytes() - 1) / volume.extentBytes() + 1;
+        return cuts.size() >= needed
+                && cuts.size() <= volume.extents().size()
+                && cuts.stream()
+                        .map(ExtentCut::extent)
+                        .toList()
+                        .equals(volume.extents().subList(0, cuts.size()));
+    }
+
+    static Decision delete(TablesView tables, Command.DeleteSnapshot c) {
+        VolumeRow volume = volume(tables, c.volume());
+        SnapshotRow row = snapshot(tables, volume, c.name());
+        return new Proposed(new Event.SnapshotDeleted(volume.id(), row.id()));
+    }
+
+    /** A snapshot that a user wants to delete or clone. */
+    static SnapshotRow snapshot(TablesView tables, VolumeRow volume, String name) {
+        SnapshotRow row =
+                Views.namedSnapshots(tables, volume.id()).stream()
+                        .filter(snapshot -> snapshot.name().equals(name))
+                        .findFirst()
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.NOT_FOUND,
+                                        "no snapshot '%s@%s'".formatted(volume.name(), name)));
+        if (JobRule.owns(tables, row)) {
+            throw new Refusal(
+                    ErrorCode.IN_USE,
+                    "snapshot '%s@%s' belongs to a scheduled backup, and is deleted when that ends; 'ashlar backup unschedule' ends it now"
+                            .formatted(volume.name(), name));
+        }
+        return row;
+    }
+}

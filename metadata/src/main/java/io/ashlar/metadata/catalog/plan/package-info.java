@@ -1,0 +1,12 @@
+/**
+ * Validates commands and turns them into events, on the leader only.
+ *
+ * <p>All policy decisions are made here: limits, placement and error messages. They may change
+ * between versions, because the log carries only their results. Nothing here writes to the tables.
+ */
+@Internal
+@NullMarked
+package io.ashlar.metadata.catalog.plan;
+
+import io.ashlar.common.api.Internal;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.VolumeHealth;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * How many mirrors volumes really have. The in-sync set changes only when somebody writes, so a
+ * mirror of an idle volume stays in it while its server is gone; here it does not count.
+ */
+final class Health {
+
+    private final TablesView tables;
+    private final Availability availability;
+
+    Health(TablesView tables, Availability availability) {
+        this.tables = tables;
+        this.availability = availability;
+    }
+
+    /** Of a volume's worst extent. */
+    VolumeHealth of(VolumeRow volume) {
+        int inSync = Integer.MAX_VALUE;
+        int reachable = Integer.MAX_VALUE;
+        for (ExtentId id : volume.extents()) {
+            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            inSync = Math.min(inSync, extent.current().size());
+            reachable =
+                    Math.min(
+                            reachable,
+                            (int) extent.current().stream().filter(availability::has).count());
+        }
+        return new VolumeHealth(inSync, reachable);
+    }
+
+    /** The servers whose mirrors of a volume were rolled back, in order of their names. */
+    Set<ServerId> rolledBack(VolumeRow volume) {
+        Set<ServerId> servers = new TreeSet<>();
+        for (ExtentId id : volume.extents()) {
+            tables.extents()
+                    .get(id)
+                    .orElseThrow()
+                    .rolledBack()
+                    .forEach(mirror ->
+                            servers.add(tables.locations().get(mirror).orElseThrow().server()));
+        }
+        return servers;
+    }
+
+    /** The servers whose absence a volume feels, in order of their names. */
+    Set<ServerId> missing(VolumeRow volume) {
+        Set<ServerId> missing = new TreeSet<>();
+        for (ExtentId id : volume.extents()) {
+            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            extent.mirrors().stream()
+                    .filter(mirror -> !availability.has(mirror))
+                    .filter(mirror -> !extent.retiring().contains(mirror))
+                    .forEach(mirror ->
+                            missing.add(tables.locations().get(mirror).orElseThrow().server()));
+        }
+        return missing;
+    }
+}

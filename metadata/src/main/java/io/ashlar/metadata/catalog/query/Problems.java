@@ -1,0 +1,280 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.catalog.rules.Placement;
+import io.ashlar.metadata.catalog.rules.Views;
+import io.ashlar.metadata.model.DeviceMirror;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.Problem;
+import io.ashlar.metadata.model.ScheduleRow;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.VolumeExtent;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** What an operator should know of, in words. */
+public final class Problems {
+
+    /** Of volumes that are short of mirrors; how many there are is said beside. */
+    private static final int MAX_LISTED_VOLUMES = 10;
+
+    /** Fewer are sooner sorted than found. */
+    private static final int MANY_VOLUMES = 1000;
+
+    /** Of a server that is drained: those that can go make room for the others to be looked at. */
+    private static final int MAX_CHECKED_MIRRORS = 256;
+
+    private final TablesView tables;
+    private final LeaderView leader;
+    private final Availability availability;
+    private final Health health;
+
+    public Problems(TablesView tables, LeaderView leader) {
+        this.tables = tables;
+        this.leader = leader;
+        this.availability = new Availability(tables, leader.cutOff());
+        this.health = new Health(tables, availability);
+    }
+
+    public Availability availability() {
+        return availability;
+    }
+
+    /** Of volumes with fewer mirrors than they should have, the first few by their names. */
+    public List<Problem> ofVolumes(Set<VolumeId> degraded) {
+        List<VolumeRow> first =
+                degraded.size() > MANY_VOLUMES
+                        ? firstOfMany(degraded)
+                        : degraded.stream()
+                                .map(id -> tables.volumes().get(id).orElseThrow())
+                                .sorted(Comparator.comparing(VolumeRow::name))
+                                .limit(MAX_LISTED_VOLUMES)
+                                .toList();
+        return first.stream().map(this::degraded).toList();
+    }
+
+    /** Looks for them among the names, where they are soon found. */
+    private List<VolumeRow> firstOfMany(Set<VolumeId> degraded) {
+        List<VolumeRow> found = new ArrayList<>();
+        List<Map.Entry<String, VolumeId>> names = tables.names().page("", "~", MANY_VOLUMES);
+        while (!names.isEmpty() && found.size() < MAX_LISTED_VOLUMES) {
+            names.stream()
+                    .map(Map.Entry::getValue)
+                    .filter(degraded::contains)
+                    .limit(MAX_LISTED_VOLUMES - found.size())
+                    .forEach(id -> found.add(tables.volumes().get(id).orElseThrow()));
+            String next = names.getLast().getKey() + '\0';
+            names = tables.names().page(next, "~", MANY_VOLUMES);
+        }
+        return found;
+    }
+
+    private Problem degraded(VolumeRow volume) {
+        int reachable = health.of(volume).reachable();
+        Set<ServerId> missing = health.missing(volume);
+        Set<ServerId> rolledBack = health.rolledBack(volume);
+        String causes =
+                (rolledBack.isEmpty()
+                                ? ""
+                                : "; rolled back to an older state: " + Placement.names(rolledBack))
+                        + (missing.isEmpty()
+                                ? ""
+                                : "; not within reach: " + Placement.names(missing));
+        return new Problem(
+                Problem.DEGRADED,
+                volume.name(),
+                "volume '%s' has %d of %d mirrors%s"
+                        .formatted(
+                                volume.name(),
+                                reachable,
+                                volume.policy().mirrors(),
+                                causes.isEmpty()
+                                        ? "; the others are being brought up to date"
+                                        : causes));
+    }
+
+    /** Of servers that do not reach each other, or that cannot be drained. */
+    private List<Problem> ofServers() {
+        List<Problem> problems = new ArrayList<>();
+        Set<ServerId> named = new HashSet<>(leader.cutOff());
+        for (ServerReport report : leader.reports().values()) {
+            report.unreached().forEach(u -> named.add(u.server()));
+        }
+        for (ServerRow server : tables.servers().rows()) {
+            if (named.contains(server.id())) {
+                unreached(server).ifPresent(problems::add);
+            }
+            if (server.draining()) {
+                stuck(server).ifPresent(problems::add);
+            }
+        }
+        return problems;
+    }
+
+    /** The same, and of scheduled snapshots and backups that are not made when they are due. */
+    public List<Problem> ofServersAndSchedules() {
+        List<Problem> problems = ofServers();
+        for (ScheduleRow schedule : tables.schedules().rows()) {
+            if (!schedule.failure().isEmpty()) {
+                for (VolumeId volume : schedule.volumes()) {
+                    String name = Views.name(tables, volume);
+                    problems.add(
+                            new Problem(
+                                    Problem.SCHEDULE,
+                                    name,
+                                    "the last snapshot of volume '%s' that was due every %s was not taken: %s"
+                                            .formatted(
+                                                    name, schedule.every(), schedule.failure())));
+                }
+            }
+        }
+        problems.addAll(JobLists.problems(tables, leader.nowMillis()));
+        return problems;
+    }
+
+    /** Who does not reach a server, or that it is apart from most of the others. */
+    public Optional<Problem> unreached(ServerRow server) {
+        Map<ServerId, ServerReport.Unreached> by = new TreeMap<>();
+        leader.reports()
+                .forEach((from, report) ->
+                        report.unreached().stream()
+                                .filter(u -> u.server().equals(server.id()))
+                                .filter(_ -> !isAtFault(from, server.id()))
+                                .forEach(u -> by.put(from, u)));
+        boolean cutOff = leader.cutOff().contains(server.id());
+        if (by.isEmpty() && !cutOff) {
+            return Optional.empty();
+        }
+        String consequence = cutOff ? "; it gets no mirrors until this is mended" : "";
+        if (by.isEmpty()) {
+            return Optional.of(
+                    new Problem(
+                            Problem.UNREACHABLE,
+                            server.id().name(),
+                            "server '%s' is alive, but does not reach most of the others%s: check its firewall and its certificate authority"
+                                    .formatted(server.id(), consequence)));
+        }
+        ServerReport.Unreached longest =
+                by.values().stream()
+                        .max(Comparator.comparing(ServerReport.Unreached::since))
+                        .orElseThrow();
+        return Optional.of(
+                new Problem(
+                        Problem.UNREACHABLE,
+                        server.id().name(),
+                        "server '%s' is alive, but %s cannot reach it at %s, for %d s now (%s)%s: check its --peer address, its firewall and its certificate"
+                                .formatted(
+                                        server.id(),
+                                        Placement.names(by.keySet()),
+                                        server.peerAddress(),
+                                        longest.since().toSeconds(),
+                                        longest.reason(),
+                                        consequence)));
+    }
+
+    /**
+     * Whether it is rather the server that reports another one whom an operator should look at: it
+     * is cut off itself, or the two do not reach each other and fewer reach the first.
+     */
+    private boolean isAtFault(ServerId from, ServerId other) {
+        if (leader.cutOff().contains(from) != leader.cutOff().contains(other)) {
+            return leader.cutOff().contains(from);
+        }
+        Set<ServerId> missFrom = notReaching(from);
+        int more = missFrom.size() - notReaching(other).size();
+        return missFrom.contains(other) && (more > 0 || (more == 0 && from.compareTo(other) > 0));
+    }
+
+    /** Mirrors that a draining server keeps because there is no place for them elsewhere. */
+    private Optional<Problem> stuck(ServerRow server) {
+        Placement placement = Placement.over(tables, leader.cutOff());
+        long stuck = 0;
+        Optional<VolumeRow> example = Optional.empty();
+        List<VolumeExtent> placed = placed(server.id());
+        for (VolumeExtent at : placed) {
+            ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
+            VolumeRow volume = tables.volumes().get(at.volume()).orElseThrow();
+            Set<ServerId> staying = staying(extent);
+            if (staying.size() < volume.policy().mirrors()
+                    && placement
+                            .placeOne(staying, Set.of(), volume.extentSize(extent.index()))
+                            .isEmpty()) {
+                stuck++;
+                example = example.or(() -> Optional.of(volume));
+            }
+        }
+        String mirrors = (placed.size() == MAX_CHECKED_MIRRORS ? "at least " : "") + stuck;
+        return example.map(volume -> {
+            int wanted = volume.policy().mirrors();
+            boolean few = placement.usable().size() < wanted;
+            String why =
+                    few
+                            ? "volume '%s' needs %d servers, and without this one %d can hold mirrors (%s)"
+                                    .formatted(
+                                            volume.name(),
+                                            wanted,
+                                            placement.usable().size(),
+                                            Placement.names(placement.usable()))
+                            : "no device of another server has room for those of volume '%s'"
+                                    .formatted(volume.name());
+            return new Problem(
+                    Problem.STUCK,
+                    server.id().name(),
+                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, for %s; add %s, or keep this one with 'ashlar server undrain %s'"
+                            .formatted(
+                                    server.id(),
+                                    mirrors,
+                                    why,
+                                    few ? "a server" : "devices",
+                                    server.id()));
+        });
+    }
+
+    /** What is on a server, or the first of it. */
+    private List<VolumeExtent> placed(ServerId server) {
+        List<VolumeExtent> placed = new ArrayList<>();
+        for (DeviceRow device : tables.devices().rows()) {
+            if (device.server().equals(server)) {
+                tables.placed()
+                        .page(
+                                DeviceMirror.first(device.id()),
+                                DeviceMirror.last(device.id()),
+                                MAX_CHECKED_MIRRORS - placed.size())
+                        .forEach(row -> placed.add(row.getValue()));
+            }
+        }
+        return placed;
+    }
+
+    /** The servers of an extent's mirrors that are not to go. */
+    private Set<ServerId> staying(ExtentRow extent) {
+        return extent.mirrors().stream()
+                .map(mirror -> tables.locations().get(mirror).orElseThrow().server())
+                .filter(id -> !tables.servers().get(id).orElseThrow().draining())
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the servers that report that they cannot reach this one. */
+    private Set<ServerId> notReaching(ServerId server) {
+        return leader.reports().entrySet().stream()
+                .filter(report ->
+                        report.getValue().unreached().stream()
+                                .anyMatch(u -> u.server().equals(server)))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,61 @@
+package io.ashlar.metadata.catalog.query;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.api.VolumePages;
+import io.ashlar.metadata.api.VolumeSelection;
+import io.ashlar.metadata.catalog.rules.Availability;
+import io.ashlar.metadata.catalog.rules.LeaderView;
+import io.ashlar.metadata.model.VolumeHealth;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Lists of volumes, in the order of their names. */
+public final class VolumeLists {
+
+    /** Comes after all that a name may have. */
+    private static final String END = "\uffff";
+
+    private VolumeLists() {}
+
+    /** Looks at a page of volumes at most, unless all are asked for. */
+    public static Answer.Volumes answer(TablesView tables, LeaderView leader, Query.ListVolumes q) {
+        VolumeSelection wanted = q.selection();
+        String first = first(wanted);
+        String last = wanted.prefix() + END;
+        if (first.compareTo(last) > 0) {
+            return new Answer.Volumes(List.of());
+        }
+        Optional<Health> health =
+                q.health() || wanted.state().isPresent()
+                        ? Optional.of(new Health(tables, new Availability(tables, leader.cutOff())))
+                        : Optional.empty();
+        int most = wanted.most() == 0 ? Integer.MAX_VALUE : wanted.most();
+        int scanLimit = wanted.most() == 0 ? Integer.MAX_VALUE : VolumePages.PAGE;
+        List<VolumeRow> volumes = new ArrayList<>();
+        List<VolumeHealth> healths = new ArrayList<>();
+        List<Map.Entry<String, VolumeId>> names = tables.names().page(first, last, scanLimit);
+        for (int i = 0; i < names.size(); i++) {
+            VolumeRow volume = tables.volumes().get(names.get(i).getValue()).orElseThrow();
+            Optional<VolumeHealth> found = health.map(h -> h.of(volume));
+            if (wanted.has(volume, found)) {
+                volumes.add(volume);
+                found.ifPresent(healths::add);
+            }
+            if (volumes.size() == most && (i + 1 < names.size() || names.size() == scanLimit)) {
+                return new Answer.Volumes(volumes, healths, volume.name());
+            }
+        }
+        return new Answer.Volumes(
+                volumes, healths, names.size() == scanLimit ? names.getLast().getKey() : "");
+    }
+
+    private static String first(VolumeSelection wanted) {
+        return wanted.after().compareTo(wanted.prefix()) < 0 ? wanted.prefix() : wanted.after();
+    }
+}

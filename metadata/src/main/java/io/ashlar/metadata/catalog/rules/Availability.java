@@ -1,0 +1,70 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.DeviceRow;
+import io.ashlar.metadata.model.DeviceState;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.table.TablesView;
+import java.util.HashSet;
+import java.util.Set;
+
+/** Which servers and devices answer, looked up once for all mirrors that are on them. */
+public final class Availability {
+
+    private final TablesView tables;
+    private final Set<ServerId> servers = new HashSet<>();
+    private final Set<DeviceId> missing = new HashSet<>();
+
+    /**
+     * @param cutOff living servers that others do not reach: they are as good as gone
+     */
+    public Availability(TablesView tables, Set<ServerId> cutOff) {
+        this.tables = tables;
+        for (ServerRow row : tables.servers().rows()) {
+            if (row.state() == ServerState.ALIVE && !cutOff.contains(row.id())) {
+                servers.add(row.id());
+            }
+        }
+        for (DeviceRow row : tables.devices().rows()) {
+            if (row.state() == DeviceState.FAILED || !servers.contains(row.server())) {
+                missing.add(row.id());
+            }
+        }
+    }
+
+    /** Whether a server is alive, and within reach of the others. */
+    public boolean has(ServerId server) {
+        return servers.contains(server);
+    }
+
+    /** Whether that is so of a mirror's server, and its device is well. */
+    public boolean has(MirrorId mirror) {
+        return !missing.contains(tables.locations().get(mirror).orElseThrow().device());
+    }
+
+    /** The devices whose mirrors do not answer. */
+    public Set<DeviceId> missing() {
+        return missing;
+    }
+
+    /** Whether a mirror's server is alive and its device well: the planner's comparison too. */
+    public static boolean isOnline(TablesView tables, MirrorId mirror) {
+        LocationRow at = tables.locations().get(mirror).orElseThrow();
+        boolean alive =
+                tables.servers()
+                        .get(at.server())
+                        .map(ServerRow::state)
+                        .filter(ServerState.ALIVE::equals)
+                        .isPresent();
+        return alive
+                && tables.devices()
+                        .get(at.device())
+                        .map(DeviceRow::state)
+                        .filter(DeviceState.ONLINE::equals)
+                        .isPresent();
+    }
+}

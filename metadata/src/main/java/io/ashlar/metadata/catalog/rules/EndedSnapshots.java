@@ -1,0 +1,55 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.metadata.model.EndedSnapshot;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.table.Tables;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A ring buffer of the snapshots that ended last, so that servers learn of a deletion without a
+ * list of all that remain. A peer of an earlier version counts deletions without recording them, so
+ * every row carries its number and readers check it.
+ */
+public final class EndedSnapshots {
+
+    /** More than end at 100 a second between two full lists of a server. */
+    public static final int CAPACITY = 16_384;
+
+    private EndedSnapshots() {}
+
+    /** Counts and records a snapshot that has ended. */
+    public static void add(Tables tables, SnapshotKey key) {
+        long number = tables.cluster().snapshotsEnded();
+        tables.ended().put(number % CAPACITY, new EndedSnapshot(number, key));
+        tables.putCluster(tables.cluster().withSnapshotsEnded(1));
+    }
+
+    /** All that ended after the first {@code count}; empty unless each of them is recorded. */
+    public static Optional<List<SnapshotKey>> since(TablesView tables, long count) {
+        long wanted = tables.cluster().snapshotsEnded() - count;
+        if (count < 0 || wanted < 0 || wanted > CAPACITY) {
+            return Optional.empty();
+        }
+        List<SnapshotKey> keys = new ArrayList<>();
+        for (long next = count; next < count + wanted; next = count + keys.size()) {
+            long first = next % CAPACITY;
+            long last = Math.min(CAPACITY, first + wanted - keys.size()) - 1;
+            tables.ended()
+                    .scan(
+                            first,
+                            last,
+                            (_, row) -> {
+                                if (row.number() == count + keys.size()) {
+                                    keys.add(row.key());
+                                }
+                            });
+            if (count + keys.size() != next + last - first + 1) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(keys);
+    }
+}

@@ -1,0 +1,42 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.model.BackupRow;
+import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks on jobs that the planner, the applier and queries must make in the same way. */
+public final class JobRule {
+
+    private JobRule() {}
+
+    /** Whether a snapshot is the temporary one of a run. */
+    public static boolean owns(TablesView tables, SnapshotRow snapshot) {
+        return snapshot.schedule() != 0 && tables.jobs().get(snapshot.schedule()).isPresent();
+    }
+
+    public static boolean isAlive(TablesView tables, VolumeId volume) {
+        return tables.volumes().get(volume).filter(row -> !row.deleted()).isPresent();
+    }
+
+    /** Whether no backup of a later snapshot is recorded. */
+    public static boolean isNewest(TablesView tables, BackupRow backup) {
+        return tables.backups()
+                .get(backup.volume())
+                .filter(last -> last.snapshot().compareTo(backup.snapshot()) > 0)
+                .isEmpty();
+    }
+
+    public static Optional<JobRow> running(TablesView tables, long job, long epoch) {
+        return tables.jobs().get(job).filter(row -> row.state().runningIn(epoch));
+    }
+
+    /** The answer to a command that set a job. */
+    public static Answer answer(TablesView tables, JobRow job) {
+        return new Answer.Jobs(List.of(job), tables.runners().rows(), List.of(), 0);
+    }
+}

@@ -1,0 +1,75 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Map;
+
+/** Which servers can serve an encrypted volume: those that have its master key. */
+public final class KeyHolders {
+
+    private KeyHolders() {}
+
+    /** One that is there for clones only has no clients: its blocks are copied as they are. */
+    public static boolean canServe(
+            Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
+        return volume.deleted()
+                || volume.policy()
+                        .key()
+                        .map(key -> reports.getOrDefault(server, ServerReport.NONE).opens(key))
+                        .orElse(true);
+    }
+
+    /** Refuses a server as the coordinator of a volume that it could not read. */
+    public static void check(
+            Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
+        if (!canServe(reports, volume, server)) {
+            throw new Refusal(
+                    ErrorCode.LOCKED,
+                    "volume '%s' is encrypted, and server '%s' does not have master key '%s'"
+                            .formatted(
+                                    volume.name(),
+                                    server,
+                                    volume.policy().key().orElseThrow().master().name()));
+        }
+    }
+
+    /** Refuses a new wrapping with which a server could no more open what it opens now. */
+    public static void checkRewrap(
+            TablesView tables,
+            Map<ServerId, ServerReport> reports,
+            WrappedKey now,
+            WrappedKey next) {
+        checkAnyServerHas(tables, reports, next);
+        for (ServerRow row : tables.servers().rows()) {
+            ServerReport report = reports.getOrDefault(row.id(), ServerReport.NONE);
+            if (row.state() == ServerState.ALIVE && report.opens(now) && !report.opens(next)) {
+                throw new Refusal(
+                        ErrorCode.LOCKED,
+                        "server '%s' has master key '%s' and not '%s': give it the file with both, or reload it, and try again in a moment"
+                                .formatted(row.id(), now.master().name(), next.master().name()));
+            }
+        }
+    }
+
+    /** Refuses a key that nobody could use. */
+    public static void checkAnyServerHas(
+            TablesView tables, Map<ServerId, ServerReport> reports, WrappedKey key) {
+        boolean some =
+                tables.servers().rows().stream()
+                        .filter(row -> row.state() == ServerState.ALIVE)
+                        .map(ServerRow::id)
+                        .anyMatch(id -> reports.getOrDefault(id, ServerReport.NONE).opens(key));
+        if (!some) {
+            throw new Refusal(
+                    ErrorCode.LOCKED,
+                    "no server has master key '%s' (%s): give them the file with --master-key, or reload them, and try again in a moment"
+                            .formatted(key.master().name(), key.master().print()));
+        }
+    }
+}

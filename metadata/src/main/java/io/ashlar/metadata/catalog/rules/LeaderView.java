@@ -1,0 +1,51 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ServerReport;
+import io.ashlar.metadata.model.Usage;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The leader's in-memory state, as input for planning and queries. None of it is replicated. The
+ * collections are not copied.
+ *
+ * @param peers the metadata peers, as {@code id@host:port}; empty if the caller does not know them
+ * @param levels the feature level that each metadata peer has reported
+ * @param reports the last heartbeat report of each live server
+ * @param cutOff live servers that are partitioned from most of the others
+ * @param inFlight the space on each device that volume creations in flight will take
+ * @param nowMillis the leader's clock, in milliseconds since 1970
+ */
+public record LeaderView(
+        List<String> peers,
+        Map<String, Integer> levels,
+        Map<ServerId, ServerReport> reports,
+        Set<ServerId> cutOff,
+        Map<DeviceId, Usage> inFlight,
+        long nowMillis) {
+
+    /** Returns the metadata peers that have not reported at least this feature level. */
+    public List<String> peersBelow(int level) {
+        return peers.stream().filter(peer -> levels.getOrDefault(peer, 1) < level).toList();
+    }
+
+    /** Returns whether there are metadata peers, and all support this feature level. */
+    public boolean allPeersSupport(int level) {
+        return !peers.isEmpty() && peersBelow(level).isEmpty();
+    }
+
+    /**
+     * Whether servers on other machines can take part: they cannot where the group itself listens
+     * on the loopback interface only.
+     */
+    public boolean allowsRemoteServers() {
+        return !peers.isEmpty()
+                && peers.stream()
+                        .map(peer -> HostPort.parse(peer.substring(peer.lastIndexOf('@') + 1)))
+                        .noneMatch(HostPort::isLoopback);
+    }
+}

@@ -1,0 +1,41 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.metadata.model.ExtentFlush;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.InSyncMirror;
+import io.ashlar.metadata.table.TablesView;
+import java.util.Optional;
+
+/** Checks on reports of flushed positions and rollbacks, shared by the planner and the applier. */
+public final class RollbackRule {
+
+    private RollbackRule() {}
+
+    /** Mirrors of a page, and of a report of a rollback. */
+    public static final int MAX_ITEMS = 1000;
+
+    /** The extent's row after a flush; empty if the report changes nothing. */
+    public static Optional<ExtentRow> advanced(TablesView tables, ExtentFlush flush) {
+        return tables.extents()
+                .get(flush.extent())
+                .filter(row ->
+                        row.overrides().isEmpty()
+                                || row.overrides().getLast().epoch() < flush.leaseEpoch())
+                .filter(row -> !row.flushed().max(flush.position()).equals(row.flushed()))
+                .map(row -> row.withFlushed(flush.position()));
+    }
+
+    /**
+     * The extent of a reported mirror; empty if the report is outdated or repeats an earlier one.
+     */
+    public static Optional<ExtentRow> extentOf(
+            TablesView tables, DeviceId device, InSyncMirror reported) {
+        return tables.locations()
+                .get(reported.mirror())
+                .filter(at -> at.device().equals(device))
+                .flatMap(at -> tables.extents().get(at.extent()))
+                .filter(row -> row.setVersion() == reported.setVersion())
+                .filter(row -> row.current().contains(reported.mirror()));
+    }
+}

@@ -1,0 +1,122 @@
+package io.ashlar.metadata.catalog.rules;
+
+import io.ashlar.common.id.DeviceId;
+import io.ashlar.common.id.ExtentId;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.common.id.VolumeId;
+import io.ashlar.metadata.model.ExtentCut;
+import io.ashlar.metadata.model.ExtentRow;
+import io.ashlar.metadata.model.LocationRow;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.SnapshotKey;
+import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
+import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Gathers what the tables say of one volume. */
+public final class Views {
+
+    private Views() {}
+
+    public static Optional<VolumeView> volume(TablesView tables, VolumeId id) {
+        return tables.volumes().get(id).map(row -> of(tables, row));
+    }
+
+    private static VolumeView of(TablesView tables, VolumeRow volume) {
+        List<ExtentRow> extents = new ArrayList<>(volume.extents().size());
+        Map<MirrorId, LocationRow> locations = new HashMap<>();
+        Map<ServerId, ServerRow> servers = new HashMap<>();
+        for (ExtentId id : volume.extents()) {
+            ExtentRow extent = tables.extents().get(id).orElseThrow();
+            extents.add(extent);
+            for (MirrorId mirror : extent.mirrors()) {
+                LocationRow location = tables.locations().get(mirror).orElseThrow();
+                locations.put(mirror, location);
+                servers.computeIfAbsent(location.server(), s -> server(tables, s));
+            }
+        }
+        volume.lease()
+                .holder()
+                .ifPresent(h -> servers.computeIfAbsent(h.server(), s -> server(tables, s)));
+        List<SnapshotRow> snapshots = snapshots(tables, volume.id());
+        return new VolumeView(
+                volume,
+                extents,
+                locations,
+                servers,
+                snapshots,
+                originCuts(tables, volume, snapshots));
+    }
+
+    /** A clone and those of its snapshots that inherit have the same origin. */
+    private static List<ExtentCut> originCuts(
+            TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
+        return volume.origin()
+                .or(() -> snapshots.stream().flatMap(row -> row.origin().stream()).findFirst())
+                .flatMap(origin -> tables.snapshots().get(origin.key()))
+                .map(SnapshotRow::cuts)
+                .orElse(List.of());
+    }
+
+    /** A volume's name; empty if it is not there. */
+    public static String name(TablesView tables, VolumeId volume) {
+        return tables.volumes().get(volume).map(VolumeRow::name).orElse("");
+    }
+
+    /** All snapshots of a volume in the order in which they were asked for. */
+    public static List<SnapshotRow> snapshots(TablesView tables, VolumeId volume) {
+        List<SnapshotRow> rows = new ArrayList<>();
+        tables.snapshots()
+                .scan(
+                        SnapshotKey.first(volume),
+                        SnapshotKey.last(volume),
+                        (_, row) -> rows.add(row));
+        return rows;
+    }
+
+    /** Those that people know; others are there for clones only. */
+    public static List<SnapshotRow> namedSnapshots(TablesView tables, VolumeId volume) {
+        return snapshots(tables, volume).stream().filter(row -> !row.deleted()).toList();
+    }
+
+    /** The named snapshots without the temporary ones of backup jobs. */
+    public static List<SnapshotRow> keptSnapshots(TablesView tables, VolumeId volume) {
+        return namedSnapshots(tables, volume).stream()
+                .filter(row -> !JobRule.owns(tables, row))
+                .toList();
+    }
+
+    private static ServerRow server(TablesView tables, ServerId id) {
+        return tables.servers().get(id).orElseThrow();
+    }
+
+    /**
+     * Whether a clone is to copy what it inherits: somebody wanted its origin deleted, or too many
+     * stand behind it.
+     */
+    public static boolean mustCopyFromParent(TablesView tables, VolumeRow volume) {
+        return volume.origin()
+                .filter(from ->
+                        from.remote() || tables.snapshots().get(from.key()).orElseThrow().deleted())
+                .isPresent();
+    }
+
+    public static boolean holdsMirrors(TablesView tables, DeviceId device) {
+        return tables.usage().get(device).filter(usage -> usage.mirrors() > 0).isPresent();
+    }
+
+    /**
+     * Whether all devices are there that an event places mirrors on: one may have been removed
+     * since it was planned.
+     */
+    public static boolean allDevicesExist(TablesView tables, List<LocationRow> locations) {
+        return locations.stream().allMatch(l -> tables.devices().get(l.device()).isPresent());
+    }
+}
