@@ -31,9 +31,9 @@ public final class ListenFailure {
         return switch (reason) {
             case "Cannot assign requested address" ->
                     "configure an address of this machine; 'ip address' lists them";
-            case "Permission denied" -> "configure a port above 1023; lower ones are root's";
+            case "Permission denied" -> "configure a port above 1023; lower ports need root";
             case "Unresolved address" -> "configure a name that this machine knows, or an address";
-            default -> "stop the process that does, or configure another address";
+            default -> "stop the process that listens there, or configure another address";
         };
     }
 }

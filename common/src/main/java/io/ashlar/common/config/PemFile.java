@@ -81,7 +81,7 @@ record PemFile(Path path, List<Block> blocks) {
         for (Block block : blocks) {
             if (block.label.equals("ENCRYPTED PRIVATE KEY") || block.body.contains("ENCRYPTED")) {
                 throw invalid(
-                        "is encrypted, and a daemon has nobody to ask: 'openssl pkey -in "
+                        "is encrypted, and a daemon cannot prompt for a passphrase: 'openssl pkey -in "
                                 + path
                                 + "' prints the plain key");
             }

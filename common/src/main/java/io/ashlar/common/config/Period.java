@@ -36,7 +36,7 @@ public record Period(long seconds) {
         Matcher m = FORM.matcher(text.strip());
         if (!m.matches() || !UNITS.containsKey(m.group(2))) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no period; write for example 15min, 1h, 1d or 1w");
+                    "'" + text + "' is not a period; write for example 15min, 1h, 1d or 1w");
         }
         return new Period(Long.parseLong(m.group(1)) * UNITS.getOrDefault(m.group(2), 0L));
     }
@@ -50,6 +50,6 @@ public record Period(long seconds) {
                 return seconds / length + unit;
             }
         }
-        throw new IllegalStateException("every number of seconds is one of seconds");
+        throw new IllegalStateException("no unit divides this period");
     }
 }

@@ -46,7 +46,7 @@ final class ReloadableKeyManager extends X509ExtendedKeyManager {
             factory.init(store, NO_PASSWORD);
             return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
         } catch (GeneralSecurityException | java.io.IOException e) {
-            throw new IllegalStateException("a key in memory", e);
+            throw new IllegalStateException("cannot build an in-memory key store", e);
         }
     }
 

@@ -37,7 +37,7 @@ final class ReloadableTrustManager extends X509ExtendedTrustManager {
             factory.init(store);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("certificates in memory", e);
+            throw new IllegalStateException("cannot build an in-memory trust store", e);
         }
     }
 

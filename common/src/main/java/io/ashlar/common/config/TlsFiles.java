@@ -56,8 +56,8 @@ public final class TlsFiles implements Reloadable {
             throw new StorageException(
                     ErrorCode.INVALID,
                     directory.resolve("client-ca.pem")
-                            + (clientAuthority.isPresent() ? " is gone" : " is new")
-                            + ": that takes a restart");
+                            + (clientAuthority.isPresent() ? " was removed" : " was added")
+                            + ": this change needs a restart");
         }
         OwnCertificate newKey = key();
         X509ExtendedTrustManager newAuthority = authority("ca.pem");

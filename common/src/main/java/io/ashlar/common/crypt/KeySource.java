@@ -65,11 +65,11 @@ final class KeySource {
         try {
             return output.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw invalid(script, "has not ended within " + timeout.toSeconds() + " s", e);
+            throw invalid(script, "did not exit within " + timeout.toSeconds() + " s", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof StorageException why
                     ? why
-                    : invalid(script, "cannot be listened to", e);
+                    : invalid(script, "printed output that cannot be read", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw invalid(script, "was interrupted", e);
@@ -100,7 +100,7 @@ final class KeySource {
             throw invalid(script, "prints more than " + new ByteSize(MAX_BYTES));
         }
         if (process.waitFor() != 0) {
-            throw invalid(script, "has ended with exit code " + process.exitValue());
+            throw invalid(script, "failed with exit code " + process.exitValue());
         }
         return printed;
     }

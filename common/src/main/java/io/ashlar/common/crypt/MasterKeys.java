@@ -105,7 +105,7 @@ public final class MasterKeys implements Reloadable {
         if (bytes.length != KEY_BYTES) {
             throw file.wrong(
                     number,
-                    "has no key of 32 bytes behind the name, as 'openssl rand -hex 32' makes one");
+                    "has no key of 32 bytes after the name; 'openssl rand -hex 32' generates one");
         }
         return new SecretKeySpec(bytes, "AES");
     }
@@ -180,8 +180,8 @@ public final class MasterKeys implements Reloadable {
             throw new StorageException(
                     ErrorCode.LOCKED,
                     (other
-                                    ? "%s is encrypted, and master key '%s' %s is another one than"
-                                            + " it was wrapped by"
+                                    ? "%s is encrypted, and master key '%s' %s differs from the key that"
+                                            + " wrapped its volume key"
                                     : "%s is encrypted, and master key '%s' is not %s")
                             .formatted(subject, name, where()));
         }

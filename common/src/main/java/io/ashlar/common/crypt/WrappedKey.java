@@ -16,7 +16,7 @@ public record WrappedKey(UUID id, MasterId master, String sealed) {
     /** Checks the bounds. */
     public WrappedKey {
         if (sealed.isEmpty() || sealed.length() > MAX_LENGTH) {
-            throw new IllegalArgumentException("this is no wrapped key");
+            throw new IllegalArgumentException("not a valid wrapped key");
         }
     }
 
@@ -28,7 +28,7 @@ public record WrappedKey(UUID id, MasterId master, String sealed) {
     public static WrappedKey parse(String text) {
         String[] words = text.split(" ", 3);
         if (words.length < 3) {
-            throw new IllegalArgumentException("this is no wrapped key");
+            throw new IllegalArgumentException("not a valid wrapped key");
         }
         return new WrappedKey(UUID.fromString(words[0]), MasterId.parse(words[1]), words[2]);
     }

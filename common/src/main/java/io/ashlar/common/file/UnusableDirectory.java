@@ -33,7 +33,7 @@ public final class UnusableDirectory {
             return owner(refused)
                     .filter(owner -> !owner.equals(user))
                     .map(owner ->
-                            "%s belongs to %s, and this process runs as %s; '%s %s %s' gives it to it"
+                            "%s belongs to %s, and this process runs as %s; '%s %s %s' changes the owner"
                                     .formatted(
                                             refused,
                                             owner,

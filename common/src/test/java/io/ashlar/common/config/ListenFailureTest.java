@@ -17,7 +17,7 @@ class ListenFailureTest {
         try (ServerSocket taken = new ServerSocket(0);
                 ServerSocket second = new ServerSocket()) {
             assertEquals(
-                    "cannot listen on db:1 (Address already in use): stop the process that does, or"
+                    "cannot listen on db:1 (Address already in use): stop the process that listens there, or"
                             + " configure another address",
                     ListenFailure.text(ADDRESS, failure(second, taken.getLocalPort(), "0.0.0.0")));
         }

@@ -161,6 +161,6 @@ class MasterKeysTest {
         refused("chmod", script(prints, "rw-------"), 30);
         refused("without CR", script(prints.replace("\n", "\r\n"), "rwx------"), 30);
         refused("prints more than", script("#!/bin/sh\nexec yes", "rwx------"), 30);
-        refused("has not ended", script(prints + "exec tail -f /dev/null", "rwx------"), 1);
+        refused("did not exit", script(prints + "exec tail -f /dev/null", "rwx------"), 1);
     }
 }

@@ -62,7 +62,7 @@ public final class VolumePages {
             if (!page.next().isEmpty() && page.next().compareTo(after) <= 0) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
-                        "the list of volumes has no end: after '%s' the metadata group goes on after '%s'"
+                        "the list of volumes does not advance: the page after '%s' names '%s' as its cursor"
                                 .formatted(after, page.next()));
             }
             after = page.next();

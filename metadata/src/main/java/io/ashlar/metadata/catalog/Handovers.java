@@ -70,7 +70,7 @@ public final class Handovers {
         if (LeaseRule.basis(tables, volume.lease()).isPresent()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' is served by nobody: it is taken over where the next client attaches"
+                    "volume '%s' has no coordinator to hand over from: the server that the next client attaches to takes it over"
                             .formatted(volume.name()));
         }
         ServerId from = volume.lease().holder().orElseThrow().server();
@@ -80,7 +80,7 @@ public final class Handovers {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.UNAVAILABLE,
-                                        "no other server is alive and stays to take volume '%s'"
+                                        "no other server can take volume '%s': it must be alive, reachable and not draining, and have the volume's master key if there is one"
                                                 .formatted(volume.name())));
         ServerRow row =
                 tables.servers()

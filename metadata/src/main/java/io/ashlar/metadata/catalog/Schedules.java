@@ -107,7 +107,7 @@ public final class Schedules {
                                 new Command.GiveUpSnapshot(
                                         volume,
                                         id,
-                                        "this took longer than " + timeout.toSeconds() + " s"));
+                                        "it took longer than " + timeout.toSeconds() + " s"));
                     }
                 });
         planned.keySet().retainAll(found);

@@ -72,7 +72,7 @@ public final class TableCopy {
     }
 
     private static <K, V> void add(String what, Table<K, V> table, K key, V row) {
-        check(table.get(key).isEmpty(), () -> what + " " + key + " is there twice");
+        check(table.get(key).isEmpty(), () -> what + " " + key + " appears twice");
         table.put(key, row);
     }
 
@@ -102,7 +102,7 @@ public final class TableCopy {
     private static void check(Tables tables, Counters next, JobRow job) {
         check(
                 job.id() > 0 && job.id() < next.nextVolume(),
-                () -> "job " + job.id() + " has an id that was not given out");
+                () -> "job " + job.id() + " has an id that was never allocated");
         check(
                 !job.volumes().isEmpty()
                         && job.volumes().stream().allMatch(id -> JobRule.isAlive(tables, id)),
@@ -140,7 +140,7 @@ public final class TableCopy {
     private static void complete(Tables tables, Counters next, VolumeRow volume) {
         check(
                 volume.id().value() < next.nextVolume(),
-                () -> "volume " + volume.id() + " has an id that is to be given out yet");
+                () -> "volume " + volume.id() + " has an id that was never allocated");
         check(!volume.extents().isEmpty(), () -> "volume " + volume.id() + " has no extents");
         for (int i = 0; i < volume.extents().size(); i++) {
             ExtentId id = volume.extents().get(i);
@@ -155,7 +155,7 @@ public final class TableCopy {
                                     + id
                                     + " of volume "
                                     + volume.id()
-                                    + " is missing, or another one's");
+                                    + " is missing, or belongs to another volume");
         }
         if (!volume.deleted()) {
             add("the name", tables.names(), volume.name(), volume.id());
@@ -165,14 +165,14 @@ public final class TableCopy {
     private static void check(Tables tables, Counters next, ExtentRow extent) {
         check(
                 extent.id().value() < next.nextExtent(),
-                () -> "extent " + extent.id() + " has an id that is to be given out yet");
+                () -> "extent " + extent.id() + " has an id that was never allocated");
         check(
                 tables.volumes()
                         .get(extent.volume())
                         .filter(volume -> extent.index() < volume.extents().size())
                         .filter(volume -> volume.extents().get(extent.index()).equals(extent.id()))
                         .isPresent(),
-                () -> "extent " + extent.id() + " is no part of volume " + extent.volume());
+                () -> "extent " + extent.id() + " does not belong to volume " + extent.volume());
         for (MirrorId mirror : extent.mirrors()) {
             check(
                     tables.locations()
@@ -184,7 +184,7 @@ public final class TableCopy {
                                     + mirror
                                     + " of extent "
                                     + extent.id()
-                                    + " has no place, or is another one's");
+                                    + " has no location, or belongs to another extent");
         }
     }
 
@@ -197,7 +197,7 @@ public final class TableCopy {
                             () ->
                                     "mirror "
                                             + at.mirror()
-                                            + " has an id that is to be given out yet");
+                                            + " has an id that was never allocated");
                     long bytes = bytes(tables, at);
                     usage.merge(
                             at.device(), Usage.NONE.plus(bytes), (before, _) -> before.plus(bytes));
@@ -225,7 +225,7 @@ public final class TableCopy {
                         .filter(row -> row.mirrors().contains(at.mirror()));
         check(
                 extent.isPresent(),
-                () -> "mirror " + at.mirror() + " is none of extent " + at.extent());
+                () -> "mirror " + at.mirror() + " does not belong to extent " + at.extent());
         ExtentRow row = extent.orElseThrow();
         return tables.volumes().get(row.volume()).orElseThrow().extentSize(row.index());
     }
@@ -233,7 +233,7 @@ public final class TableCopy {
     private static void complete(Tables tables, Counters next, SnapshotRow snapshot) {
         check(
                 snapshot.id().value() < next.nextVolume(),
-                () -> "snapshot " + snapshot.id() + " has an id that is to be given out yet");
+                () -> "snapshot " + snapshot.id() + " has an id that was never allocated");
         check(
                 tables.volumes().get(snapshot.volume()).isPresent(),
                 () ->
@@ -250,7 +250,7 @@ public final class TableCopy {
     private static void check(boolean fits, Supplier<String> otherwise) {
         if (!fits) {
             throw new StorageException(
-                    ErrorCode.INVALID, "these tables do not fit together: " + otherwise.get());
+                    ErrorCode.INVALID, "these tables are inconsistent: " + otherwise.get());
         }
     }
 }

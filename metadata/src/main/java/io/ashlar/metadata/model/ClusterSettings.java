@@ -26,7 +26,7 @@ public record ClusterSettings(long copyBytesPerSecond, Duration repairAfter) {
                             + copyBytesPerSecond);
         }
         if (repairAfter.isNegative() || repairAfter.isZero()) {
-            throw new IllegalArgumentException("mirrors cannot be repaired after " + repairAfter);
+            throw new IllegalArgumentException("the repair delay must be positive, not " + repairAfter);
         }
     }
 }

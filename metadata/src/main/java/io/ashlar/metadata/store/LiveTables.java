@@ -28,7 +28,7 @@ public final class LiveTables implements AutoCloseable {
 
     /** What helps a peer whose tables are damaged. */
     public static final String REMEDY =
-            "if most other peers are well, start this one with an empty directory: it gets the"
+            "if a majority of the peers is healthy, start this one with an empty directory: it gets the"
                     + " tables from them";
 
     private final Path directory;

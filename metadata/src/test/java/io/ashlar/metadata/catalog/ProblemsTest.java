@@ -43,7 +43,7 @@ class ProblemsTest {
         Problem problem = status().problems().getFirst();
         assertEquals(Problem.DEGRADED, problem.kind());
         assertEquals(
-                "volume 'db' has 1 of 3 mirrors; not within reach: server-2, server-3",
+                "volume 'db' has 1 of 3 mirrors; not reachable: server-2, server-3",
                 problem.message());
     }
 

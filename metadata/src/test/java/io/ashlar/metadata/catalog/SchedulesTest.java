@@ -256,7 +256,7 @@ class SchedulesTest {
         assertEquals(List.of(), names("data"));
         assertEquals(
                 List.of(
-                        "SNAPSHOT_FAILED data@auto-2026-12-23T12-00-00Z-1h: this took longer than"
+                        "SNAPSHOT_FAILED data@auto-2026-12-23T12-00-00Z-1h: it took longer than"
                                 + " 60 s"),
                 news());
         assertEquals(List.of("data"), failing());
@@ -274,7 +274,7 @@ class SchedulesTest {
         assertEquals(List.of(), look(noon + 599_000));
         look(noon + 601_000).forEach(catalog::submit);
         assertEquals(List.of(), names("data"));
-        assertEquals(List.of("SNAPSHOT_FAILED data@s: this took longer than 600 s"), news());
+        assertEquals(List.of("SNAPSHOT_FAILED data@s: it took longer than 600 s"), news());
     }
 
     @Test

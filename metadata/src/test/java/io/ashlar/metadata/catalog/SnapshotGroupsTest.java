@@ -190,7 +190,7 @@ class SnapshotGroupsTest {
         assertEquals(NewsKind.SNAPSHOT_FAILED, news.kind());
         assertEquals("data", news.volume());
         assertEquals("s1", news.other());
-        assertEquals("held for 500 ms, not so 'log' on server 'server-2'", news.text());
+        assertEquals("held for 500 ms; still waiting for 'log' on server 'server-2'", news.text());
     }
 
     @Test

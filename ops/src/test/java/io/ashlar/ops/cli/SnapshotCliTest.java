@@ -274,7 +274,7 @@ class SnapshotCliTest implements MetadataClient {
     void refusesInvalidSchedules() {
         assertEquals(2, run("snapshot", "schedule", "data", "--every", "1h"));
         assertEquals(2, run("snapshot", "schedule", "data", "--every", "0", "--keep", "1"));
-        assertTrue(err.contains("'0' is no period"), err);
+        assertTrue(err.contains("'0' is not a period"), err);
         assertEquals(2, run("snapshot", "schedule", "data", "--every", "0h", "--keep", "1"));
         assertTrue(err.contains("at least 1s"), err);
         assertEquals(1, run("snapshot", "schedule", "data", "--every", "1h", "--keep", "0"));

@@ -99,7 +99,7 @@ final class CloneReferences {
                         .get(e.volume())
                         .filter(v -> v.origin().isPresent() && v.lease().epoch() == e.epoch());
         if (row.isEmpty()) {
-            return new Stale("volume " + e.volume() + " or its lease moved on");
+            return new Stale("volume " + e.volume() + " or its lease changed");
         }
         tables.volumes().put(e.volume(), row.get().withOrigin(Optional.empty()));
         release(tables, row.get().origin());

@@ -22,7 +22,7 @@ final class LeaseChanges {
                 || volume.get().lease().epoch() != e.previousEpoch()
                 || !LeaseRule.current(tables, e.holder())
                 || !LeaseRule.holds(tables, volume.get().lease(), e.basis())) {
-            return new Stale("the lease of volume " + e.volume() + " moved on");
+            return new Stale("the lease of volume " + e.volume() + " changed");
         }
         Lease next = new Lease(e.previousEpoch() + 1, Optional.of(e.holder()));
         tables.volumes().put(e.volume(), volume.get().withLease(next));
@@ -36,7 +36,7 @@ final class LeaseChanges {
         Optional<VolumeRow> volume =
                 tables.volumes().get(e.volume()).filter(v -> v.lease().equals(held));
         if (volume.isEmpty()) {
-            return new Stale("the lease of volume " + e.volume() + " moved on");
+            return new Stale("the lease of volume " + e.volume() + " changed");
         }
         Lease free = new Lease(e.epoch(), Optional.empty());
         tables.volumes().put(e.volume(), volume.get().withLease(free));

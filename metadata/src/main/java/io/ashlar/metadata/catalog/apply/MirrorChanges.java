@@ -26,7 +26,7 @@ final class MirrorChanges {
                 || !e.mirrors().containsAll(found.get().inSync())
                 || !Views.allDevicesExist(tables, e.added())
                 || (!e.added().isEmpty() && !tables.cluster().next().equals(e.expected()))) {
-            return new Stale("extent " + e.extent() + ", a device or the counters moved on");
+            return new Stale("extent " + e.extent() + ", a device or the id counters changed");
         }
         ExtentRow row = found.get();
         VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();

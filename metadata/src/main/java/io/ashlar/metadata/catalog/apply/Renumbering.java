@@ -55,7 +55,7 @@ public final class Renumbering {
                             e.atMillis(),
                             now,
                             snapshots(e.snapshots()));
-            default -> throw new IllegalStateException("an event with ids of its own: " + event);
+            default -> throw new IllegalStateException("cannot renumber the ids of event " + event);
         };
     }
 

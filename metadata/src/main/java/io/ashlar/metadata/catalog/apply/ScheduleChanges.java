@@ -27,7 +27,7 @@ final class ScheduleChanges {
         if (gone
                 || (isNew && !tables.cluster().next().equals(e.expected()))
                 || tables.schedules().rows().stream().anyMatch(e.schedule()::excludes)) {
-            return new Stale("the counters moved on, or a volume did");
+            return new Stale("the id counters or a volume changed");
         }
         if (isNew) {
             tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
@@ -63,7 +63,7 @@ final class ScheduleChanges {
         Optional<ScheduleRow> schedule =
                 tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
         if (schedule.isEmpty() || !SnapshotChanges.fit(tables, e.expected(), e.snapshots())) {
-            return new Stale("schedule " + e.schedule() + ", the counters or a volume moved on");
+            return new Stale("schedule " + e.schedule() + ", the id counters or a volume changed");
         }
         tables.schedules().put(e.schedule(), schedule.get().at(e.moment()));
         SnapshotChanges.put(tables, e.snapshots());
@@ -74,7 +74,7 @@ final class ScheduleChanges {
         Optional<ScheduleRow> schedule =
                 tables.schedules().get(e.schedule()).filter(row -> row.lastMillis() != e.moment());
         if (schedule.isEmpty()) {
-            return new Stale("schedule " + e.schedule() + " moved on");
+            return new Stale("schedule " + e.schedule() + " changed");
         }
         tables.schedules().put(e.schedule(), schedule.get().at(e.moment()).with(e.reason()));
         return new Applied(new Answer.Done());
@@ -86,7 +86,7 @@ final class ScheduleChanges {
                         .get(new SnapshotKey(e.volume(), e.snapshot()))
                         .filter(snapshot -> snapshot.schedule() != 0 && !snapshot.deleted());
         if (row.isEmpty()) {
-            return new Stale("snapshot " + e.snapshot() + " is gone, or nobody's but people's");
+            return new Stale("snapshot " + e.snapshot() + " is deleted, or was not created by a schedule");
         }
         CloneReferences.delete(tables, row.get());
         return new Applied(new Answer.Done());

@@ -25,7 +25,7 @@ final class SnapshotChanges {
     static ApplyResult planned(Tables tables, Event.SnapshotsPlanned e) {
         if (tables.requests().get(e.request()).isPresent()
                 || !fit(tables, e.expected(), e.snapshots())) {
-            return new Stale("the counters moved on, or a volume did");
+            return new Stale("the id counters or a volume changed");
         }
         tables.requests().put(e.request(), new VolumeId(e.snapshots().getFirst().id().value()));
         put(tables, e.snapshots());
@@ -70,7 +70,7 @@ final class SnapshotChanges {
                                 tables.snapshots().get(new SnapshotKey(e.volume(), e.snapshot())))
                         .filter(snapshot -> SnapshotGroups.mayRecordPoint(snapshot, e.epoch()));
         if (row.isEmpty()) {
-            return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
+            return new Stale("snapshot " + e.snapshot() + " or its volume's lease changed");
         }
         SnapshotRow sized = e.sizeBytes() == 0 ? row.get() : row.get().withSize(e.sizeBytes());
         SnapshotRow cut = sized.taken(e.cuts());

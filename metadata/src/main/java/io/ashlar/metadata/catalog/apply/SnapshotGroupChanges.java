@@ -24,7 +24,7 @@ final class SnapshotGroupChanges {
                         .filter(planned ->
                                 SnapshotGroups.canAdvance(tables, planned, e.epoch(), e.stage()));
         if (row.isEmpty()) {
-            return new Stale("snapshot " + e.snapshot() + " or its volume's lease moved on");
+            return new Stale("snapshot " + e.snapshot() + " or its volume's lease changed");
         }
         SnapshotGroup group = row.get().group().orElseThrow();
         tables.snapshots().put(row.get().key(), row.get().inGroup(group.at(e.stage(), e.epoch())));

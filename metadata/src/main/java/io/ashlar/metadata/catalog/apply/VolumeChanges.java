@@ -24,7 +24,7 @@ final class VolumeChanges {
     static ApplyResult created(Tables tables, Event.VolumeCreated e) {
         VolumeRow volume = e.volume();
         if (!tables.cluster().next().equals(e.expected())) {
-            return new Stale("the counters moved on to " + tables.cluster().next());
+            return new Stale("the id counters advanced to " + tables.cluster().next());
         }
         if (tables.names().get(volume.name()).isPresent()
                 || tables.requests().get(e.request()).isPresent()) {
@@ -67,7 +67,7 @@ final class VolumeChanges {
         if (row.isEmpty()
                 || !tables.cluster().next().equals(e.expected())
                 || !Views.allDevicesExist(tables, e.locations())) {
-            return new Stale("volume " + e.volume() + ", the counters or a device for it moved on");
+            return new Stale("volume " + e.volume() + ", the id counters or one of its devices changed");
         }
         VolumeRow before = row.get();
         VolumeRow volume =

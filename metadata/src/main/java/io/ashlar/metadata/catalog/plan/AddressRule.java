@@ -32,13 +32,13 @@ final class AddressRule {
         if (address.isWildcard() || address.port() == 0) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "server '%s' cannot be reached at %s, which is an address to listen on: name one for the other servers with --advertise-peer HOST:PORT"
+                    "server '%s' cannot be reached at %s, which is only an address to listen on: set the address for other servers with --advertise-peer HOST:PORT"
                             .formatted(c.server(), address));
         }
         if (address.isLoopback() && leader.allowsRemoteServers()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "server '%s' gives %s, which leads every other machine to itself: start it with --peer HOST:PORT, its address in the network (the metadata group is at %s)"
+                    "server '%s' advertises the loopback address %s, which other machines cannot reach: start it with --peer HOST:PORT, using its network address (the metadata group is at %s)"
                             .formatted(c.server(), address, String.join(" ", leader.peers())));
         }
         tables.servers().rows().stream()
@@ -51,7 +51,7 @@ final class AddressRule {
                     // their last processes are over.
                     throw new Refusal(
                             ErrorCode.UNAVAILABLE,
-                            "server '%s' gives %s, which is the address of server '%s' as long as that lives: give each its own with --peer HOST:PORT"
+                            "server '%s' advertises %s, which is the address of server '%s', and that server is alive: give each server its own address with --peer HOST:PORT"
                                     .formatted(c.server(), address, other.id()));
                 });
     }

@@ -40,7 +40,7 @@ final class ClonePlans {
         if (size < snapshot.sizeBytes()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "clone '%s' cannot have %s: snapshot '%s@%s' has %s"
+                    "clone '%s' cannot have %s: snapshot '%s@%s' has %s, and a clone cannot be smaller"
                             .formatted(
                                     c.name(),
                                     new ByteSize(size),
@@ -52,7 +52,7 @@ final class ClonePlans {
         if (generation > MAX_GENERATIONS) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "snapshot '%s@%s' stands at the end of %d clones of clones: try again when they have copied what they inherit, or clone a newer one"
+                    "snapshot '%s@%s' is at the end of a chain of %d clones: try again when they have copied their parents' data, or clone a newer snapshot"
                             .formatted(c.volume(), c.snapshot(), MAX_GENERATIONS));
         }
         Origin origin = new Origin(parent.id(), snapshot.id(), generation);

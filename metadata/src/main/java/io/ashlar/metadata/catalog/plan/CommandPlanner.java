@@ -42,7 +42,7 @@ public final class CommandPlanner {
         if (!behind.isEmpty()) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
-                    "not before all metadata peers run this version and have said so; these have not: %s"
+                    "this operation needs all metadata peers to run this version; these are older or have not reported their version: %s"
                             .formatted(String.join(", ", behind)));
         }
     }

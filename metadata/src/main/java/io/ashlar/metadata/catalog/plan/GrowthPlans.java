@@ -34,7 +34,7 @@ final class GrowthPlans {
         if (c.sizeBytes() < row.sizeBytes()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "volume '%s' has %s: volumes grow, and do not shrink"
+                    "volume '%s' has %s, and volumes cannot shrink"
                             .formatted(row.name(), new ByteSize(row.sizeBytes())));
         }
         int has = row.extents().size();
@@ -66,7 +66,7 @@ final class GrowthPlans {
             if (more > 0 && !Placement.fits(device, usage.bytes() + more)) {
                 throw new Refusal(
                         ErrorCode.NO_SPACE,
-                        "volume '%s': device %s of server '%s' has no room for %s more (at most %d times its capacity is placed on a device): drain it, or add devices"
+                        "volume '%s': device %s of server '%s' has no room for %s more (a device can be overcommitted to %d times its capacity): drain it, or add devices"
                                 .formatted(
                                         volume.name(),
                                         device.path(),

@@ -62,7 +62,7 @@ final class LeasePlans {
         if (report == null && (volume.origin().isPresent() || published || encrypted)) {
             throw new Refusal(
                     ErrorCode.UNAVAILABLE,
-                    "volume '%s' is %s, and server '%s' has not said yet whether it knows such: try again in a moment"
+                    "volume '%s' is %s, and server '%s' has not yet reported whether it supports that: try again in a moment"
                             .formatted(
                                     volume.name(),
                                     encrypted ? "encrypted" : published ? "published" : "a clone",
@@ -71,7 +71,7 @@ final class LeasePlans {
         if (report != null && report.abilities() < ServerReport.ENCRYPTION && encrypted) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
-                    "volume '%s' is encrypted, and server '%s' runs a version that would not do so: upgrade it"
+                    "volume '%s' is encrypted, and server '%s' runs a version without encryption: upgrade it"
                             .formatted(volume.name(), server));
         }
         if (report != null
@@ -86,7 +86,7 @@ final class LeasePlans {
         if (report != null && report.abilities() < ServerReport.PUBLICATIONS && published) {
             throw new Refusal(
                     ErrorCode.WRONG_VERSION,
-                    "volume '%s' is published to nodes, and server '%s' runs a version that lets everybody in: upgrade it"
+                    "volume '%s' is published to nodes, and server '%s' runs a version that does not restrict access to them: upgrade it"
                             .formatted(volume.name(), server));
         }
     }

@@ -27,7 +27,7 @@ final class MirrorPlans {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.CONFLICT,
-                                        "extent " + c.extent() + " was planned anew meanwhile"));
+                                        "extent " + c.extent() + " was replanned concurrently"));
         if (!row.mirrors().containsAll(c.mirrors())
                 || !c.mirrors().containsAll(row.inSync())
                 || !c.mirrors().containsAll(c.retiring())) {

@@ -43,7 +43,7 @@ final class OverridePlans {
         if (row.setVersion() != c.setVersion()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "the in-sync set of extent %s has changed to %s meanwhile: look at the volume again"
+                    "the in-sync set of extent %s has changed to %s meanwhile: check the volume again"
                             .formatted(row.id(), row.inSync()));
         }
         List<MirrorId> kept = kept(tables, row, c.mirror());
@@ -92,19 +92,19 @@ final class OverridePlans {
         if (!row.mirrors().contains(chosen)) {
             throw new Refusal(
                     ErrorCode.NOT_FOUND,
-                    "mirror %s is none of extent %s, whose mirrors are %s"
+                    "mirror %s does not belong to extent %s, whose mirrors are %s"
                             .formatted(chosen, row.id(), row.mirrors()));
         }
         if (row.inSync().equals(List.of(chosen)) && row.rolledBack().isEmpty()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "mirror %s is the only one in sync already: its server has to come back"
+                    "mirror %s is already the only one in sync: bring its server back"
                             .formatted(chosen));
         }
         if (!Availability.isOnline(tables, chosen)) {
             throw new Refusal(
                     ErrorCode.UNAVAILABLE,
-                    "mirror %s is not within reach: server '%s' is not alive or its device failed; start it first"
+                    "mirror %s is not reachable: server '%s' is not alive or its device failed; start it first"
                             .formatted(chosen, server(tables, chosen)));
         }
         List<MirrorId> online =
@@ -113,7 +113,7 @@ final class OverridePlans {
         if (online.size() == row.inSync().size() || (!member && !online.isEmpty())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "extent %s needs no override: mirror %s is in sync, server '%s' is alive and its device well"
+                    "extent %s needs no override: mirror %s is in sync, server '%s' is alive and its device is online"
                             .formatted(
                                     row.id(),
                                     online.getFirst(),

@@ -27,16 +27,16 @@ final class PolicyPlans {
         if (!row.policy().equals(c.expected())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '" + row.name() + "' was changed meanwhile: look at it, and try again");
+                    "volume '" + row.name() + "' was changed meanwhile: check its settings, and try again");
         }
         if (!c.next().sameKey(row.policy())) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "volume '%s' was made %s, and stays so: copy it to another volume instead"
+                    "volume '%s' was created %s, which cannot be changed: copy it to another volume instead"
                             .formatted(
                                     row.name(),
                                     row.policy().key().isPresent()
-                                            ? "with a key of its own"
+                                            ? "with its own encryption key"
                                             : "without encryption"));
         }
         if (!c.next().key().equals(row.policy().key())) {

@@ -27,7 +27,7 @@ final class PublicationPlans {
         VolumeRow volume = SnapshotPlans.volume(tables, c.volume());
         if (c.node().isEmpty() || c.node().length() > MAX_NODE_NAME) {
             throw new Refusal(
-                    ErrorCode.INVALID, "a node's name has 1 to " + MAX_NODE_NAME + " characters");
+                    ErrorCode.INVALID, "a node's name must have 1 to " + MAX_NODE_NAME + " characters");
         }
         Publications now = volume.publications();
         Optional<Publication> existing = now.of(c.node());
@@ -46,7 +46,7 @@ final class PublicationPlans {
         if (now.rows().size() >= Publications.MOST) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "volume '%s' is published to %d nodes, which is the most"
+                    "volume '%s' is published to %d nodes, which is the maximum"
                             .formatted(volume.name(), Publications.MOST));
         }
         SnapshotPlans.checkServers(
@@ -65,8 +65,8 @@ final class PublicationPlans {
                             .formatted(
                                     volume.name(),
                                     c.node(),
-                                    existing.readOnly() ? "to read" : "to write",
-                                    existing.shared() ? "with others" : "alone"));
+                                    existing.readOnly() ? "read-only" : "read-write",
+                                    existing.shared() ? "shared" : "exclusive"));
         }
         return unchanged(tables, volume);
     }

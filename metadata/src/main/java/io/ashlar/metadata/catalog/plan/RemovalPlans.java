@@ -95,7 +95,7 @@ final class RemovalPlans {
         throw new Refusal(
                 ErrorCode.IN_USE,
                 only.isEmpty()
-                        ? "%s still has mirrors, of volumes %s: they are made anew on other servers after the time of 'ashlar settings --repair-after', or at once when the server is drained"
+                        ? "%s still has mirrors, of volumes %s: they are rebuilt on other servers after the delay set by 'ashlar settings --repair-after', or at once when the server is drained"
                                 .formatted(what, named(volumes))
                         : "%s has the only current copy of volumes %s: bring it back, or delete them"
                                 .formatted(what, named(only)));

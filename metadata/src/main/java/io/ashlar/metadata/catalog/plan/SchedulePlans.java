@@ -55,7 +55,7 @@ final class SchedulePlans {
         if (c.every().seconds() > MAX_PERIOD_SECONDS || c.atSeconds() < 0 || c.atSeconds() >= DAY) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "snapshots are taken every year at least, and begin at a time of a day");
+                    "the period of a snapshot schedule is at most a year, and its start must be a time of day");
         }
         Optional<ScheduleRow> before = sameVolumes(tables, c, volumes);
         checkKeep(tables, c, volumes, before);
@@ -92,7 +92,7 @@ final class SchedulePlans {
             if (common.isPresent()) {
                 throw new Refusal(
                         ErrorCode.ALREADY_EXISTS,
-                        "volume '%s' has a schedule of %s already, for %s: end it first with 'ashlar snapshot unschedule'"
+                        "volume '%s' has a schedule of %s already, for %s: remove it first with 'ashlar snapshot unschedule'"
                                 .formatted(common.get(), c.every(), names(tables, row)));
             }
         }
@@ -143,7 +143,7 @@ final class SchedulePlans {
                 tables.schedules()
                         .get(c.schedule())
                         .filter(row -> row.lastMillis() != c.moment())
-                        .orElseThrow(() -> new Refusal(ErrorCode.CONFLICT, "it was done"));
+                        .orElseThrow(() -> new Refusal(ErrorCode.CONFLICT, "the schedule has already run for this time, or was removed"));
         String name = "auto-" + time(c.now()) + "-" + schedule.every();
         List<Command.WantedSnapshot> wanted =
                 schedule.volumes().stream()

@@ -28,13 +28,13 @@ final class SnapshotGroupPlans {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.NOT_FOUND,
-                                        "snapshot " + c.snapshot() + " is not to be taken"));
+                                        "snapshot " + c.snapshot() + " is not waiting to be taken"));
         SnapshotGroup group =
                 row.group()
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.INVALID,
-                                        "snapshot " + c.snapshot() + " is of no group"));
+                                        "snapshot " + c.snapshot() + " does not belong to a group"));
         if (group.epoch() == c.epoch() && group.stage().compareTo(c.stage()) >= 0) {
             return new Answered(SnapshotGroups.answer(tables, group.first())); // a repetition
         }
@@ -69,7 +69,7 @@ final class SnapshotGroupPlans {
                 new Event.SnapshotGivenUp(
                         c.volume(),
                         c.snapshot(),
-                        missing.isEmpty() ? c.reason() : c.reason() + ", not so " + missing));
+                        missing.isEmpty() ? c.reason() : c.reason() + "; still waiting for " + missing));
     }
 
     private static boolean isBehind(SnapshotGroup group) {
@@ -81,6 +81,6 @@ final class SnapshotGroupPlans {
                 .holder()
                 .map(Holder::server)
                 .map(server -> "'%s' on server '%s'".formatted(volume.name(), server))
-                .orElseGet(() -> "'%s', which nobody coordinates".formatted(volume.name()));
+                .orElseGet(() -> "'%s', which has no coordinator".formatted(volume.name()));
     }
 }

@@ -108,7 +108,7 @@ public final class SnapshotPlans {
         if (together) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "volume '%s' is named twice: one instant needs one snapshot of it"
+                    "volume '%s' is named twice: a group can have only one snapshot of each volume"
                             .formatted(volume.name()));
         }
     }
@@ -153,13 +153,13 @@ public final class SnapshotPlans {
         if (all >= MAX_PER_VOLUME && others.isEmpty()) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "clones still copy from %d deleted snapshots of volume '%s', which is the most: try again later"
+                    "clones still copy from %d deleted snapshots of volume '%s', which is the maximum: try again later"
                             .formatted(all, volume.name()));
         }
         if (all >= MAX_PER_VOLUME) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "volume '%s' has %d snapshots, which is the most: delete one first, for example '%s@%s', the oldest"
+                    "volume '%s' has %d snapshots, which is the maximum: delete one first, for example '%s@%s', the oldest"
                             .formatted(
                                     volume.name(),
                                     others.size(),
@@ -181,7 +181,7 @@ public final class SnapshotPlans {
             if (report == null) {
                 throw new Refusal(
                         ErrorCode.UNAVAILABLE,
-                        "server '%s' has not said yet whether it knows %s: try again in a moment"
+                        "server '%s' has not yet reported whether it supports %s: try again in a moment"
                                 .formatted(server, what));
             }
             if (report.abilities() < ability) {
@@ -214,13 +214,13 @@ public final class SnapshotPlans {
         if (!SnapshotGroups.mayRecordPoint(row, c.epoch()) || volume.lease().epoch() != c.epoch()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "snapshot '%s@%s' is not what was cut in epoch %d"
+                    "snapshot '%s@%s' cannot be taken in epoch %d: the lease or the snapshot has changed"
                             .formatted(volume.name(), row.name(), c.epoch()));
         }
         if (!covers(volume, row, c.cuts())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "snapshot '%s@%s' was not cut in all extents that the volume had when it was asked for"
+                    "snapshot '%s@%s' lacks a snapshot point for an extent that the volume had when the snapshot was requested"
                             .formatted(volume.name(), row.name()));
         }
         if (volume.sizeBytes() != row.sizeBytes()) {

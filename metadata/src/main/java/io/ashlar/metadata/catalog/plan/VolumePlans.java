@@ -83,7 +83,7 @@ final class VolumePlans {
 
     private static Answer deletedSince(String name) {
         return new Answer.Rejected(
-                ErrorCode.CONFLICT, "volume '" + name + "' was made by this request and deleted");
+                ErrorCode.CONFLICT, "volume '" + name + "' was created by this request and then deleted");
     }
 
     /** One that has a name. */
@@ -137,7 +137,7 @@ final class VolumePlans {
         if (count > MAX_EXTENTS) {
             throw new Refusal(
                     ErrorCode.INVALID,
-                    "size %s of volume '%s' needs %d extents of %s, the most is %d: ask for at most %s, or for larger extents"
+                    "size %s of volume '%s' needs %d extents of %s, but the maximum is %d: ask for at most %s, or for larger extents"
                             .formatted(
                                     new ByteSize(size),
                                     volume,
@@ -189,19 +189,19 @@ final class VolumePlans {
         if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    LeaseRule.describeHolder(tables, row) + "; detach its clients there, or force");
+                    LeaseRule.describeHolder(tables, row) + "; detach its clients there, or add --force");
         }
         if (!c.force() && !row.publications().rows().isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    "volume '%s' is published to node '%s'; end that by 'volume unpublish', or force"
+                    "volume '%s' is published to node '%s'; run 'volume unpublish', or add --force"
                             .formatted(c.name(), row.publications().rows().getFirst().node()));
         }
         int snapshots = Views.keptSnapshots(tables, id).size();
         if (snapshots > 0 && !c.snapshots()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '%s' has %d snapshot%s, which would end with it: delete %s first, or add --snapshots"
+                    "volume '%s' has %d snapshot%s, which would be deleted with it: delete %s first, or add --snapshots"
                             .formatted(
                                     c.name(),
                                     snapshots,

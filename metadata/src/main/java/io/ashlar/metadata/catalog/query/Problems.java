@@ -93,7 +93,7 @@ public final class Problems {
                                 : "; rolled back to an older state: " + Placement.names(rolledBack))
                         + (missing.isEmpty()
                                 ? ""
-                                : "; not within reach: " + Placement.names(missing));
+                                : "; not reachable: " + Placement.names(missing));
         return new Problem(
                 Problem.DEGRADED,
                 volume.name(),
@@ -103,7 +103,7 @@ public final class Problems {
                                 reachable,
                                 volume.policy().mirrors(),
                                 causes.isEmpty()
-                                        ? "; the others are being brought up to date"
+                                        ? "; the others are being resynced"
                                         : causes));
     }
 
@@ -159,7 +159,7 @@ public final class Problems {
         if (by.isEmpty() && !cutOff) {
             return Optional.empty();
         }
-        String consequence = cutOff ? "; it gets no mirrors until this is mended" : "";
+        String consequence = cutOff ? "; it gets no mirrors until this is fixed" : "";
         if (by.isEmpty()) {
             return Optional.of(
                     new Problem(
@@ -229,12 +229,12 @@ public final class Problems {
                                             wanted,
                                             placement.usable().size(),
                                             Placement.names(placement.usable()))
-                            : "no device of another server has room for those of volume '%s'"
+                            : "no device of another server has room for the mirrors of volume '%s'"
                                     .formatted(volume.name());
             return new Problem(
                     Problem.STUCK,
                     server.id().name(),
-                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, for %s; add %s, or keep this one with 'ashlar server undrain %s'"
+                    "server '%s' cannot be drained: %s of its mirrors have nowhere to go, because %s; add %s, or keep this one with 'ashlar server undrain %s'"
                             .formatted(
                                     server.id(),
                                     mirrors,

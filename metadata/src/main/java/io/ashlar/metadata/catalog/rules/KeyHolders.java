@@ -51,7 +51,7 @@ public final class KeyHolders {
             if (row.state() == ServerState.ALIVE && report.opens(now) && !report.opens(next)) {
                 throw new Refusal(
                         ErrorCode.LOCKED,
-                        "server '%s' has master key '%s' and not '%s': give it the file with both, or reload it, and try again in a moment"
+                        "server '%s' has master key '%s' and not '%s': add both to its key file, reload the server, and try again in a moment"
                                 .formatted(row.id(), now.master().name(), next.master().name()));
             }
         }
@@ -68,7 +68,7 @@ public final class KeyHolders {
         if (!some) {
             throw new Refusal(
                     ErrorCode.LOCKED,
-                    "no server has master key '%s' (%s): give them the file with --master-key, or reload them, and try again in a moment"
+                    "no server has master key '%s' (%s): start the servers with --master-key FILE, or add the key to their file and reload them, then try again in a moment"
                             .formatted(key.master().name(), key.master().print()));
         }
     }

@@ -94,7 +94,7 @@ public final class Placement {
                                     names(usable),
                                     unusable.isEmpty()
                                             ? ""
-                                            : "; not alive, not reached by the others, draining or"
+                                            : "; not alive, unreachable, draining or"
                                                     + " without an online device: "
                                                     + names(unusable)));
         }
@@ -154,7 +154,7 @@ public final class Placement {
     private Refusal noSpace(String volume, int mirrors, long bytes) {
         return new Refusal(
                 ErrorCode.NO_SPACE,
-                "volume '%s': fewer than %d servers have a device with room for %s more (at most %d times its capacity is placed on a device): add devices, or delete volumes"
+                "volume '%s': fewer than %d servers have a device with room for %s more (a device can be overcommitted to %d times its capacity): add devices, or delete volumes"
                         .formatted(volume, mirrors, new ByteSize(bytes), OVERCOMMIT));
     }
 
