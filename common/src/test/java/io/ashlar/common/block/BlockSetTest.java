@@ -79,7 +79,7 @@ final class BlockSetTest {
     }
 
     @Test
-    void cutsAPageToItsFirstBlocks() {
+    void truncatesAPageToItsFirstBlocks() {
         long[] mask = {0b1011, 0, -1L, 1};
         assertArrayEquals(new long[] {0b0011, 0, 0, 0}, BlockSet.firstOf(mask, 2));
         assertArrayEquals(new long[] {0b1011, 0, 0b1, 0}, BlockSet.firstOf(mask, 4));

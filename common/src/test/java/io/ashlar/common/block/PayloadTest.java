@@ -45,7 +45,7 @@ final class PayloadTest {
     }
 
     @Test
-    void refusesRaggedBytes() {
+    void refusesUnalignedBytes() {
         assertThrows(IllegalArgumentException.class, () -> new Payload(new byte[100], new int[0]));
     }
 }

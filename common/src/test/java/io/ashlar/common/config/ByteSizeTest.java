@@ -20,7 +20,7 @@ final class ByteSizeTest {
     }
 
     @Test
-    void refusesWhatIsNoSizeAndSaysSo() {
+    void rejectsAnInvalidSizeWithAMessage() {
         for (String text :
                 new String[] {
                     "", "x", "-1", "1.5", "12QiB", "9EiB", "9223372036854775808", "4 KiB x"

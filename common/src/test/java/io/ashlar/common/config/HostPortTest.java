@@ -15,7 +15,7 @@ final class HostPortTest {
     }
 
     @Test
-    void refusesWhatIsNoAddress() {
+    void rejectsAnInvalidAddress() {
         for (String text : new String[] {"", "host", ":1", "host:", "host:x", "host:65536"}) {
             assertThrows(IllegalArgumentException.class, () -> HostPort.parse(text), text);
         }

@@ -13,7 +13,7 @@ class ListenFailureTest {
     private static final HostPort ADDRESS = new HostPort("db", 1);
 
     @Test
-    void namesTheRemedyForWhatTheSystemSays() throws IOException {
+    void namesTheRemedyForEachSystemError() throws IOException {
         try (ServerSocket taken = new ServerSocket(0);
                 ServerSocket second = new ServerSocket()) {
             assertEquals(

@@ -21,7 +21,7 @@ class PeriodTest {
     }
 
     @Test
-    void refusesWhatIsNone() {
+    void rejectsAnInvalidPeriod() {
         for (String text : List.of("", "1", "h", "0h", "-1h", "1y", "1.5h", "9999999999s")) {
             IllegalArgumentException e =
                     assertThrows(IllegalArgumentException.class, () -> Period.parse(text), text);

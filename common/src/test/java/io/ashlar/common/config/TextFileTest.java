@@ -63,7 +63,7 @@ class TextFileTest {
     }
 
     @Test
-    void refusesWhatIsNoText() throws IOException {
+    void rejectsBinaryFiles() throws IOException {
         assertTrue(refusal((byte) 'a', (byte) '\n', (byte) 1).contains("line 2 is not text"));
         String missing =
                 String.valueOf(

@@ -90,7 +90,7 @@ class MasterKeysTest {
     }
 
     @Test
-    void saysWhichLineIsNoKeyAndNeverWhatItHolds() {
+    void reportsAnInvalidLineWithoutItsContent() {
         for (String text :
                 new String[] {
                     OLD,
@@ -109,7 +109,7 @@ class MasterKeysTest {
     }
 
     @Test
-    void everybodysFileIsRefused() throws IOException {
+    void aWorldReadableFileIsRefused() throws IOException {
         keys("2026 " + OLD);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         StorageException e = assertThrows(StorageException.class, () -> MasterKeys.open(file));
@@ -117,7 +117,7 @@ class MasterKeysTest {
     }
 
     @Test
-    void whatCannotBeReadAgainStaysAsItWas() throws IOException {
+    void aFailedReloadKeepsTheOldKeys() throws IOException {
         MasterKeys keys = keys("2026 " + OLD);
         WrappedKey wrapped = keys.wrap(VolumeKey.random());
         Files.writeString(file, "nonsense");

@@ -38,7 +38,7 @@ class XtsTest {
     }
 
     @Test
-    void isThatOfTheStandard() {
+    void matchesTheStandardTestVectors() {
         byte[] plain = new byte[512];
         for (int i = 0; i < plain.length; i++) {
             plain[i] = (byte) i;

@@ -23,7 +23,7 @@ class UnusableDirectoryTest {
     }
 
     @Test
-    void namesTheOwnerWhoIsInTheWay() throws IOException {
+    void namesTheOwnerOfAnInaccessibleDirectory() throws IOException {
         String owner = Files.getOwner(directory).getName();
         IOException denied = new AccessDeniedException(directory.resolve("data/lock").toString());
 

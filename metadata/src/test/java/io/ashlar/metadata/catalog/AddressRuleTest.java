@@ -99,7 +99,7 @@ class AddressRuleTest {
     }
 
     @Test
-    void whoeverWasRegisteredWithAnAddressComesBackWithIt() {
+    void aRegisteredServerMayKeepItsAddress() {
         // Registered on loopback, as an earlier version let it.
         assertInstanceOf(Plan.Proposed.class, plan(ELSEWHERE, register(1, 2)));
     }

@@ -91,7 +91,7 @@ class ChronicleTest {
     }
 
     @Test
-    void remembersSnapshotsThatAreNoMore() {
+    void recordsDeletedSnapshots() {
         catalog.submit(register(1, 1));
         catalog.ask(new Query.Heartbeat(server(1), 1, Cluster.ABLE));
         VolumeView made = view(catalog.submit(createVolume("db", GIB, 1)));

@@ -167,7 +167,7 @@ class ClonesTest {
     }
 
     @Test
-    void aDeletedVolumeInUseIsNamedToWhoServesIt() {
+    void aDeletedVolumeInUseIsReportedToItsCoordinator() {
         cloned("db", "monday", "test");
         VolumeId db = volume("db").id();
         long epoch = acquire(db);
@@ -187,7 +187,7 @@ class ClonesTest {
     }
 
     @Test
-    void clonesOfClonesEndSomewhere() {
+    void cloneChainsHaveABoundedDepth() {
         String parent = "db";
         for (int generation = 1; generation <= 16; generation++) {
             if (generation > 1) {
@@ -241,7 +241,7 @@ class ClonesTest {
     }
 
     @Test
-    void aLongLineOfClonesGetsShorterByItself() {
+    void aLongCloneChainIsFlattenedAutomatically() {
         String parent = "db";
         for (int generation = 1; generation <= 5; generation++) {
             if (generation > 1) {
@@ -256,7 +256,7 @@ class ClonesTest {
     }
 
     @Test
-    void aCloneThatNobodyServesIsTakenCareOfWhenItIsToCopy() {
+    void anUnattachedCloneGetsACoordinatorWhenItMustCopy() {
         VolumeRow test = cloned("db", "monday", "test");
         assertTrue(careful().isEmpty());
         done(new Command.DeleteSnapshot("db", "monday"));

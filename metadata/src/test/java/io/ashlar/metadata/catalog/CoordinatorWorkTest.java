@@ -52,13 +52,13 @@ class CoordinatorWorkTest {
     }
 
     @Test
-    void aVolumeWithALivingCoordinatorIsNotNeglected() {
+    void aVolumeWithALiveCoordinatorNeedsNoOther() {
         assertEquals(List.of(), neglected(server(1)));
         assertEquals(List.of(), neglected(server(3)));
     }
 
     @Test
-    void theFirstLivingServerWithAGoodCopyShouldCareForIt() {
+    void theFirstLiveServerWithAnInSyncMirrorIsChosen() {
         catalog.submit(new Command.ReleaseLease(VOLUME, holder(1, 1), 1));
         assertEquals(List.of(VOLUME), neglected(server(1)));
         assertEquals(List.of(), neglected(server(2)), "its copy is not good");
@@ -66,13 +66,13 @@ class CoordinatorWorkTest {
     }
 
     @Test
-    void anExpiredCoordinatorCaresForNothing() {
+    void anExpiredCoordinatorIsReplaced() {
         catalog.submit(new Command.ExpireServer(server(1), 1));
         assertEquals(List.of(VOLUME), neglected(server(3)));
     }
 
     @Test
-    void aCoordinatorOfAnEarlierProcessCaresForNothing() {
+    void aCoordinatorOfAnEarlierProcessIsReplaced() {
         catalog.submit(register(1, 2));
         assertEquals(List.of(VOLUME), neglected(server(1)));
     }

@@ -100,7 +100,7 @@ class EncryptionTest {
     }
 
     @Test
-    void isWrappedAnewWithoutAnotherEpoch() {
+    void rewrappingStartsNoNewEpoch() {
         VolumeId secret = Cluster.view(create("secret", encrypted(OLD))).volume().id();
         acquire(secret, 2);
         Command rekey = new Command.ConfigureVolume(secret, encrypted(OLD), encrypted(NEW));

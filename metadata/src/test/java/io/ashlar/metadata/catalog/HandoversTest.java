@@ -71,7 +71,7 @@ class HandoversTest {
     }
 
     @Test
-    void refusesWhatCannotBe() {
+    void refusesInvalidRequests() {
         assertEquals(ErrorCode.NOT_FOUND, refusal("w", Optional.empty()));
         assertEquals(ErrorCode.NOT_FOUND, refusal("v", Optional.of(new ServerId("server-9"))));
         catalog.submit(new Command.ExpireServer(server(3), 1));
@@ -118,7 +118,7 @@ class HandoversTest {
     }
 
     @Test
-    void whatAnOperatorWantsComesFirst() {
+    void anOperatorsRequestComesFirst() {
         catalog.submit(new Command.DrainServer(server(1), true));
         Answer.Handover chosen = (Answer.Handover) want("v", Optional.of(server(3)));
         handovers.want(chosen, 0);
@@ -126,7 +126,7 @@ class HandoversTest {
     }
 
     @Test
-    void nothingIsHandedOverWhereNobodyStays() {
+    void nothingIsHandedOverIfAllServersDrain() {
         for (int n = 1; n <= 3; n++) {
             catalog.submit(new Command.DrainServer(server(n), true));
         }
@@ -135,7 +135,7 @@ class HandoversTest {
     }
 
     @Test
-    void aWishGrowsOld() {
+    void aRequestExpires() {
         handovers.want((Answer.Handover) want("v", Optional.of(server(2))), 0);
         assertEquals(1, told(1, 10).size());
         assertTrue(told(1, 11).isEmpty());

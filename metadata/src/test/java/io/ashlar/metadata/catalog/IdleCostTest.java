@@ -65,7 +65,7 @@ class IdleCostTest {
     }
 
     @Test
-    void whatIsWellIsNotLookedAt() {
+    void healthyVolumesAreNotRead() {
         assertEquals(rows(with(10)), rows(with(1000)));
     }
 
@@ -81,7 +81,7 @@ class IdleCostTest {
     }
 
     @Test
-    void ofWhatHasNowhereToGoOnlySomeIsLookedAtEachTime() {
+    void eachPassReadsABoundedNumberOfUnplaceableMirrors() {
         long[] rows = new long[2];
         for (int i = 0; i < rows.length; i++) {
             Catalog catalog = with(1000 * (i + 1));

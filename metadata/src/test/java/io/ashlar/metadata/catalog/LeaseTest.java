@@ -77,7 +77,7 @@ class LeaseTest {
     }
 
     @Test
-    void freesTheLeasesOfAServersEarlierProcessForEverybody() {
+    void aRestartFreesTheLeasesOfTheEarlierProcess() {
         acquire(holder(1, 1));
         catalog.submit(register(1, 2));
         assertGranted(2, acquire(holder(2, 1)));

@@ -18,7 +18,7 @@ class NewBeginningTest {
     }
 
     @Test
-    void whatTheOldGroupMayHaveGivenOutStaysUnknown() {
+    void idsThatTheOldGroupMayHaveAllocatedStayUnknown() {
         ClusterRow first = anew(ClusterRow.UNFORMED.withNext(new Counters(8, 9, 10)));
         assertTrue(first.knownMirrors().has(9));
         assertFalse(first.knownMirrors().has(10));

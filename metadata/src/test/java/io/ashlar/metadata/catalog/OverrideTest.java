@@ -85,7 +85,7 @@ class OverrideTest {
     }
 
     @Test
-    void letsTheChosenMirrorGoOnAndSaysSo() {
+    void promotesTheChosenMirrorAndRecordsIt() {
         expire(1);
         done(override(B, 4));
         assertEquals(List.of(B), row().inSync());
@@ -98,7 +98,7 @@ class OverrideTest {
     }
 
     @Test
-    void nothingOfTheHolderBeforeIsAppliedAnyMore() {
+    void fencesThePreviousLeaseHolder() {
         expire(1);
         done(override(B, 4));
         assertFalse(change(new Command.AddMember(EXTENT, 1, 5, C)).applied());
@@ -138,7 +138,7 @@ class OverrideTest {
     }
 
     @Test
-    void refusesWhatSawAnotherSet() {
+    void refusesAStaleSetVersion() {
         expire(1);
         refused(ErrorCode.CONFLICT, override(B, 3));
         done(override(B, 4));
@@ -146,14 +146,14 @@ class OverrideTest {
     }
 
     @Test
-    void refusesWhileAnInSyncMirrorIsWithinReach() {
+    void refusesWhileAnInSyncMirrorIsReachable() {
         refused(ErrorCode.CONFLICT, override(B, 4));
         done(new Command.ReportDevice(server(1), device(1), true));
         done(override(B, 4));
     }
 
     @Test
-    void refusesWhoMayNotGoOn() {
+    void refusesAMirrorThatCannotBePromoted() {
         expire(1);
         expire(2);
         refused(ErrorCode.UNAVAILABLE, override(B, 4));
@@ -162,7 +162,7 @@ class OverrideTest {
     }
 
     @Test
-    void refusesTextThatIsNone() {
+    void refusesAnInvalidOperatorOrReason() {
         expire(1);
         refused(
                 ErrorCode.INVALID,
@@ -172,7 +172,7 @@ class OverrideTest {
     }
 
     @Test
-    void ofASetThatWaitsForALostMemberTheOthersGoOn() {
+    void keepsTheOtherMembersOfASetThatWaitsForALostOne() {
         change(new Command.AddMember(EXTENT, 1, 4, B));
         change(new Command.AddMember(EXTENT, 1, 5, C));
         expire(1);
@@ -182,7 +182,7 @@ class OverrideTest {
     }
 
     @Test
-    void whoeverCameBackMeanwhileIsNotAbandoned() {
+    void aMirrorThatReturnedMeanwhileIsNotAbandoned() {
         expire(1);
         Plan plan = Planner.plan(catalog.tables(), override(B, 4));
         Event planned = assertInstanceOf(Plan.Proposed.class, plan).event();
@@ -194,7 +194,7 @@ class OverrideTest {
     }
 
     @Test
-    void theServerOfTheChosenMirrorLooksAfterIt() {
+    void theServerOfTheChosenMirrorBecomesCoordinator() {
         expire(1);
         expire(3);
         done(override(B, 4));

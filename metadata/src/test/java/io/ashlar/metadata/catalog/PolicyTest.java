@@ -77,7 +77,7 @@ class PolicyTest {
     }
 
     @Test
-    void ofTwoWhoChangeItAtOnceOneHasToLookAgain() {
+    void oneOfTwoConcurrentChangesConflicts() {
         VolumePolicy seen = row().policy();
         configure(new VolumePolicy(2, 2));
         assertEquals(
@@ -108,7 +108,7 @@ class PolicyTest {
 
     /** A new leader has heard of no peer, and one that is dead says nothing. */
     @Test
-    void whatAllPeersKnewOnceIsNotForbiddenByOneThatIsSilent() {
+    void aSilentPeerDoesNotBlockAFeatureLevelAlreadyInUse() {
         GroupState silent =
                 new GroupState(List.of("one@a:1", "two@b:1"), "one@a:1", 0, Duration.ZERO);
         Command less = new Command.ConfigureVolume(id, row().policy(), new VolumePolicy(1, 1));
@@ -130,7 +130,7 @@ class PolicyTest {
     }
 
     @Test
-    void limitsThatNobodyCanWorkWithAreNone() {
+    void unusableLimitsAreRefused() {
         assertThrows(IllegalArgumentException.class, () -> new VolumeLimits(99, 0, Duration.ZERO));
         assertThrows(
                 IllegalArgumentException.class, () -> new VolumeLimits(0, 1000, Duration.ZERO));

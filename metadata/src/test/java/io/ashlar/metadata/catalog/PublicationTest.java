@@ -80,7 +80,7 @@ class PublicationTest {
     }
 
     @Test
-    void thoseWhoAgreeShareIt() {
+    void nodesThatAllAskForSharingShareIt() {
         publish("a", true);
         assertEquals(2, publications(publish("b", true)).rows().size());
         assertEquals(ErrorCode.ALREADY_EXISTS, refusal(publish("b", false)));
@@ -94,7 +94,7 @@ class PublicationTest {
     }
 
     @Test
-    void serversThatLetEverybodyInMustNotBeThere() {
+    void needsAllServersToSupportPublications() {
         catalog.ask(new Query.Heartbeat(server(2), 1));
         assertEquals(ErrorCode.WRONG_VERSION, refusal(publish("a", false)));
         catalog.ask(new Query.Heartbeat(server(2), 1, Cluster.ABLE));

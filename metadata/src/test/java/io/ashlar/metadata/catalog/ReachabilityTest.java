@@ -46,7 +46,7 @@ class ReachabilityTest {
     }
 
     @Test
-    void whomMostOthersDoNotReachIsCutOffAndGetsNoMirrors() {
+    void aServerThatMostOthersCannotReachIsCutOffAndGetsNoMirrors() {
         misses(1, 4);
         assertEquals(Set.of(), cutOff());
         misses(2, 4);
@@ -61,7 +61,7 @@ class ReachabilityTest {
     }
 
     @Test
-    void oneThatReportsEverybodySpoilsNobodyButItself() {
+    void aServerThatReachesNoOtherIsTheOnlyOneCutOff() {
         misses(2, 1, 3, 4);
         assertEquals(Set.of(server(2)), cutOff());
     }
@@ -95,7 +95,7 @@ class ReachabilityTest {
     }
 
     @Test
-    void saysWhoCannotReachWhomToOperatorsAndToTheServerItself() {
+    void reportsUnreachableServersToOperatorsAndToTheServerItself() {
         misses(1, 4);
         misses(2, 4);
         Answer.Status status = (Answer.Status) catalog.ask(new Query.ShowStatus());
@@ -139,7 +139,7 @@ class ReachabilityTest {
     }
 
     @Test
-    void nobodyTakesAVolumeOverForAMirrorThatIsOutOfReach() {
+    void anUnreachableMirrorCausesNoTakeover() {
         catalog = catalog(3);
         VolumeView db = Cluster.view(catalog.submit(createVolume("db", GIB, 3)));
         ExtentRow extent = db.extents().getFirst();

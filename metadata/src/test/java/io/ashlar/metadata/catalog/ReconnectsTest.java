@@ -26,7 +26,7 @@ final class ReconnectsTest {
     private final Catalog catalog = catalog(3);
 
     @Test
-    void whoAskedHearsWhichLivingServersHaveYetToDoIt() {
+    void theAnswerListsTheLiveServersThatAreStillPending() {
         VolumeId volume = view(catalog.submit(createVolume("v", GIB, 3))).volume().id();
         assertEquals(List.of(server(1), server(2), server(3)), awaited());
         catalog.submit(new Command.ExpireServer(server(3), 1));
@@ -39,7 +39,7 @@ final class ReconnectsTest {
     }
 
     @Test
-    void allAreToldUntilNobodyAsksAnyMore() {
+    void allServersAreToldUntilTheRequestExpires() {
         Reconnects reconnects = new Reconnects();
         VolumeId volume = new VolumeId(4);
         Answer.Reconnect told = new Answer.Reconnect(volume, NUMBER, List.of());

@@ -131,7 +131,7 @@ class SchedulesTest {
     }
 
     @Test
-    void takesThemInItsRhythmAndKeepsSoMany() {
+    void takesSnapshotsEveryPeriodAndKeepsTheConfiguredNumber() {
         scheduled("data", 2);
         catalog.submit(
                 new Command.PlanSnapshots(
@@ -152,7 +152,7 @@ class SchedulesTest {
     }
 
     @Test
-    void whatWasMissedIsMadeUpForOnce() {
+    void missedPeriodsCauseOneSnapshot() {
         scheduled("data", 9);
         pass("2026-12-23T13:00:00Z");
         leader = new Schedules(); // of another peer, days later
@@ -216,7 +216,7 @@ class SchedulesTest {
     }
 
     @Test
-    void oneThatCannotBeTakenIsSaidOnceAndTheRhythmGoesOn() {
+    void aFailureIsReportedOnceAndTheScheduleContinues() {
         scheduled("data", 5);
         List<Command.WantedSnapshot> many = new ArrayList<>();
         for (int i = 0; i < SnapshotPlans.MAX_PER_VOLUME; i++) {
@@ -246,7 +246,7 @@ class SchedulesTest {
     }
 
     @Test
-    void oneThatNobodyTakesIsGivenUp() {
+    void aSnapshotThatIsNeverTakenTimesOut() {
         scheduled("data", 5);
         long noon = Instant.parse("2026-12-23T12:00:00Z").toEpochMilli();
         look(noon).forEach(catalog::submit);
@@ -278,7 +278,7 @@ class SchedulesTest {
     }
 
     @Test
-    void theOldestGivesWayWhenADeviceGetsFullAndNoneThatSomebodyMade() {
+    void aFullDeviceDeletesTheOldestScheduledSnapshotAndNoManualOne() {
         catalog.submit(
                 new Command.PlanSnapshots(
                         new UUID(1, 1), List.of(new Command.WantedSnapshot("data", "mine")), 0));
@@ -323,7 +323,7 @@ class SchedulesTest {
     }
 
     @Test
-    void refusesWhatCannotBe() {
+    void refusesInvalidRequests() {
         assertEquals(ErrorCode.INVALID, refused(schedule("data", HOUR, 0)).code());
         assertEquals(ErrorCode.INVALID, refused(schedule("data,data", HOUR, 1)).code());
         assertEquals(ErrorCode.NOT_FOUND, refused(schedule("none", HOUR, 1)).code());

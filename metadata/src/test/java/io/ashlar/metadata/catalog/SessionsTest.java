@@ -23,7 +23,7 @@ class SessionsTest {
     }
 
     @Test
-    void givesEverybodyAFullTermAtFirstAndAfterALeaderChange() {
+    void givesEveryServerAFullTermAtFirstAndAfterALeaderChange() {
         assertEquals(List.of(), due(1000));
         assertEquals(List.of(), due(1100));
         assertEquals(List.of(new Command.ExpireServer(server(1), 1)), due(1101));
@@ -82,7 +82,7 @@ class SessionsTest {
     }
 
     @Test
-    void whoWasHeardMeanwhileHasNotEnded() {
+    void aLaterHeartbeatKeepsTheSession() {
         due(0);
         ServerRow row = sessions.quiet(catalog.tables(), 30).getFirst();
         sessions.touch(server(1), 1, 31);

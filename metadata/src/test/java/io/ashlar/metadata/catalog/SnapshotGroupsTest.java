@@ -113,7 +113,7 @@ class SnapshotGroupsTest {
     }
 
     @Test
-    void areAllTakenWithTheLastCut() {
+    void areAllTakenWithTheLastSnapshotPoint() {
         assertEquals(List.of(Stage.READY, Stage.PLANNED), advanced(data, Stage.READY));
         assertEquals(List.of(Stage.READY, Stage.READY), advanced(log, Stage.READY));
         advanced(data, Stage.HOLDING);
@@ -154,7 +154,7 @@ class SnapshotGroupsTest {
     }
 
     @Test
-    void onlyWhoHoldsCuts() {
+    void onlyACoordinatorThatHoldsWritesRecordsItsSnapshotPoint() {
         advanced(data, Stage.READY);
         assertEquals(ErrorCode.CONFLICT, refused(cut(data)));
         assertEquals(ErrorCode.CONFLICT, refused(advance(log, Stage.HOLDING)), "never ready");
@@ -166,7 +166,7 @@ class SnapshotGroupsTest {
     }
 
     @Test
-    void anotherCoordinatorIsReadyAnew() {
+    void aNewCoordinatorMustReportReadyAgain() {
         advanced(data, Stage.READY);
         acquire(2, "data");
         assertEquals(ErrorCode.CONFLICT, refused(advance(data, Stage.HOLDING)));
@@ -175,7 +175,7 @@ class SnapshotGroupsTest {
     }
 
     @Test
-    void areAllGivenUpWithOneAndItIsSaidWhoWasMissing() {
+    void areAbandonedTogetherAndTheLateVolumesAreNamed() {
         advanced(data, Stage.READY);
         advanced(log, Stage.READY);
         advanced(data, Stage.HOLDING);

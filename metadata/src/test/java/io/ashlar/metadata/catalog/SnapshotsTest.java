@@ -248,7 +248,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void aCutWithoutTheExtentsThatWereNewWhenItWasAskedForDoesNotCount() {
+    void aSnapshotPointMustCoverAllExtentsOfThePlannedSize() {
         long epoch = acquire(1, "db");
         VolumeRow before = volume("db");
         catalog.submit(new Command.GrowVolume(before.id(), 40 * GIB));
@@ -304,7 +304,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void theHolderHearsAndElseAServerWithAMirrorIsToCare() {
+    void theLeaseHolderIsToldOrElseAServerWithAMirror() {
         VolumeId db = volume("db").id();
         planned(1, "db@monday");
         List<VolumeId> careful =

@@ -70,7 +70,7 @@ class TableCopyTest {
     }
 
     @Test
-    void aRowThatOthersNeedIsMissed() {
+    void aMissingReferencedRowIsDetected() {
         MemoryTables tables = new MemoryTables();
         Drawn.run(tables, 65, 2500);
         List<TableRow> all = copied(tables);

@@ -90,7 +90,7 @@ class VolumeListsTest {
     }
 
     @Test
-    void whoGoesOnAfterTheLastOneSeesAllOnce() {
+    void pagingFromTheLastNameListsEachVolumeOnce() {
         List<String> seen = new ArrayList<>();
         String after = "";
         do {

@@ -281,7 +281,7 @@ class VolumeTest {
     }
 
     @Test
-    void doesNotGrowBeyondWhatItsDevicesMayBePromised() {
+    void doesNotGrowBeyondTheOvercommitLimit() {
         Catalog small = new Catalog(Cluster.ID);
         small.submit(register(1, 1, "a", GIB));
         VolumeView volume = view(small.submit(createVolume("db", 9 * GIB, 1)));

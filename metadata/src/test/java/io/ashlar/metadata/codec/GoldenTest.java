@@ -179,7 +179,7 @@ class GoldenTest {
     }
 
     @Test
-    void aSingleReplyToABatchIsNobodysAnswer() {
+    void aSingleReplyToABatchAnswersNoCommand() {
         byte[] kept = ReplyCodec.toBytes(new Reply.Answered(new Answer.Done()));
         assertEquals(
                 List.of(new Reply.Stale(), new Reply.Stale()),
@@ -198,7 +198,7 @@ class GoldenTest {
     }
 
     @Test
-    void ofSeveralQuestionsAnEarlierVersionReadsTheFirstAndThisOneAnswersWhatFits() {
+    void ofSeveralQueriesAnEarlierVersionReadsTheFirstAndThisOneAnswersWhatFits() {
         List<Ask> asks =
                 Stream.of("a", "b", "c")
                         .<Ask>map(name -> new Ask.Of(new Query.ShowVolume(name)))

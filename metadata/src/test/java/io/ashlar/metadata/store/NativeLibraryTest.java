@@ -54,7 +54,7 @@ class NativeLibraryTest {
     }
 
     @Test
-    void namesTheRemedyWhereNoProgramMayRun() throws IOException, InterruptedException {
+    void namesTheRemedyForANoexecDirectory() throws IOException, InterruptedException {
         assumeTrue(run("true").equals("0: "), "no user namespaces here");
         assertEquals("0: loaded", load("exec"));
         String said = load("noexec");
