@@ -16,7 +16,8 @@ public record MasterId(String name, String print) {
     /** Checks the form. */
     public MasterId {
         if (!isName(name) || !PRINT.matcher(print).matches()) {
-            throw new IllegalArgumentException("'%s:%s' is not a master key id".formatted(name, print));
+            throw new IllegalArgumentException(
+                    "'%s:%s' is not a master key id".formatted(name, print));
         }
     }
 

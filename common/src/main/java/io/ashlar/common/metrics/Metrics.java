@@ -97,7 +97,8 @@ public final class Metrics implements AutoCloseable {
         try {
             ManagementFactory.getPlatformMBeanServer().registerMBean(bean, object);
         } catch (JMException e) {
-            throw new IllegalStateException("another part of this process has registered " + object, e);
+            throw new IllegalStateException(
+                    "another part of this process has registered " + object, e);
         }
     }
 
@@ -105,7 +106,8 @@ public final class Metrics implements AutoCloseable {
         try {
             ManagementFactory.getPlatformMBeanServer().unregisterMBean(object);
         } catch (InstanceNotFoundException e) {
-            throw new IllegalStateException("another part of this process has unregistered " + object, e);
+            throw new IllegalStateException(
+                    "another part of this process has unregistered " + object, e);
         } catch (JMException e) {
             throw new IllegalStateException(e);
         }

@@ -41,8 +41,8 @@ class ListenFailureTest {
     @Test
     void understandsNetty() {
         assertEquals(
-                "cannot listen on db:1 (Permission denied): configure a port above 1023; lower ones"
-                        + " are root's",
+                "cannot listen on db:1 (Permission denied): configure a port above 1023; lower ports"
+                        + " need root",
                 ListenFailure.text(
                         InetSocketAddress.createUnresolved("db", 1),
                         new IOException("bind(..) failed with error(-13): Permission denied")));

@@ -30,15 +30,15 @@ class UnusableDirectoryTest {
         assertEquals(
                 "cannot use the directory DIR/data: DIR belongs to "
                         + owner
-                        + ", and this process runs as ashlar; 'install -d -o ashlar DIR/data' gives"
-                        + " it to it",
+                        + ", and this process runs as ashlar; 'install -d -o ashlar DIR/data' changes"
+                        + " the owner",
                 why(denied, "ashlar"));
         Files.createDirectory(directory.resolve("data"));
         assertEquals(
                 "cannot use the directory DIR/data: DIR/data belongs to "
                         + owner
-                        + ", and this process runs as ashlar; 'chown -R ashlar DIR/data' gives it"
-                        + " to it",
+                        + ", and this process runs as ashlar; 'chown -R ashlar DIR/data' changes"
+                        + " the owner",
                 why(denied, "ashlar"));
         assertEquals(
                 "cannot use the directory DIR/data: the permissions of DIR/data do not allow it",

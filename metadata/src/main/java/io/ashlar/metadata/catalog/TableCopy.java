@@ -194,10 +194,7 @@ public final class TableCopy {
                 .scan((_, at) -> {
                     check(
                             at.mirror().value() < next.nextMirror(),
-                            () ->
-                                    "mirror "
-                                            + at.mirror()
-                                            + " has an id that was never allocated");
+                            () -> "mirror " + at.mirror() + " has an id that was never allocated");
                     long bytes = bytes(tables, at);
                     usage.merge(
                             at.device(), Usage.NONE.plus(bytes), (before, _) -> before.plus(bytes));

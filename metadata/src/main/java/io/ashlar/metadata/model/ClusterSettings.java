@@ -26,7 +26,8 @@ public record ClusterSettings(long copyBytesPerSecond, Duration repairAfter) {
                             + copyBytesPerSecond);
         }
         if (repairAfter.isNegative() || repairAfter.isZero()) {
-            throw new IllegalArgumentException("the repair delay must be positive, not " + repairAfter);
+            throw new IllegalArgumentException(
+                    "the repair delay must be positive, not " + repairAfter);
         }
     }
 }

@@ -32,8 +32,7 @@ final class OverrideChanges {
                 || made.abandoned().stream()
                         .filter(extent.get().current()::contains)
                         .anyMatch(mirror -> Availability.isOnline(tables, mirror))) {
-            return new Stale(
-                    "the lease, the set or a server of extent " + e.extent() + " changed");
+            return new Stale("the lease, the set or a server of extent " + e.extent() + " changed");
         }
         Lease next = new Lease(made.epoch(), Optional.empty());
         tables.volumes().put(e.volume(), volume.get().withLease(next));

@@ -86,7 +86,8 @@ final class ScheduleChanges {
                         .get(new SnapshotKey(e.volume(), e.snapshot()))
                         .filter(snapshot -> snapshot.schedule() != 0 && !snapshot.deleted());
         if (row.isEmpty()) {
-            return new Stale("snapshot " + e.snapshot() + " is deleted, or was not created by a schedule");
+            return new Stale(
+                    "snapshot " + e.snapshot() + " is deleted, or was not created by a schedule");
         }
         CloneReferences.delete(tables, row.get());
         return new Applied(new Answer.Done());

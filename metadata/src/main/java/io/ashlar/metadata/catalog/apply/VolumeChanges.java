@@ -67,7 +67,8 @@ final class VolumeChanges {
         if (row.isEmpty()
                 || !tables.cluster().next().equals(e.expected())
                 || !Views.allDevicesExist(tables, e.locations())) {
-            return new Stale("volume " + e.volume() + ", the id counters or one of its devices changed");
+            return new Stale(
+                    "volume " + e.volume() + ", the id counters or one of its devices changed");
         }
         VolumeRow before = row.get();
         VolumeRow volume =

@@ -27,7 +27,9 @@ final class PolicyPlans {
         if (!row.policy().equals(c.expected())) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
-                    "volume '" + row.name() + "' was changed meanwhile: check its settings, and try again");
+                    "volume '"
+                            + row.name()
+                            + "' was changed meanwhile: check its settings, and try again");
         }
         if (!c.next().sameKey(row.policy())) {
             throw new Refusal(

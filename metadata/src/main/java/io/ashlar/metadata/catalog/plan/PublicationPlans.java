@@ -27,7 +27,8 @@ final class PublicationPlans {
         VolumeRow volume = SnapshotPlans.volume(tables, c.volume());
         if (c.node().isEmpty() || c.node().length() > MAX_NODE_NAME) {
             throw new Refusal(
-                    ErrorCode.INVALID, "a node's name must have 1 to " + MAX_NODE_NAME + " characters");
+                    ErrorCode.INVALID,
+                    "a node's name must have 1 to " + MAX_NODE_NAME + " characters");
         }
         Publications now = volume.publications();
         Optional<Publication> existing = now.of(c.node());

@@ -143,7 +143,10 @@ final class SchedulePlans {
                 tables.schedules()
                         .get(c.schedule())
                         .filter(row -> row.lastMillis() != c.moment())
-                        .orElseThrow(() -> new Refusal(ErrorCode.CONFLICT, "the schedule has already run for this time, or was removed"));
+                        .orElseThrow(() ->
+                                new Refusal(
+                                        ErrorCode.CONFLICT,
+                                        "the schedule has already run for this time, or was removed"));
         String name = "auto-" + time(c.now()) + "-" + schedule.every();
         List<Command.WantedSnapshot> wanted =
                 schedule.volumes().stream()

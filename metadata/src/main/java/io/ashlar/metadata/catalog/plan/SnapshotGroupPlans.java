@@ -28,13 +28,17 @@ final class SnapshotGroupPlans {
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.NOT_FOUND,
-                                        "snapshot " + c.snapshot() + " is not waiting to be taken"));
+                                        "snapshot "
+                                                + c.snapshot()
+                                                + " is not waiting to be taken"));
         SnapshotGroup group =
                 row.group()
                         .orElseThrow(() ->
                                 new Refusal(
                                         ErrorCode.INVALID,
-                                        "snapshot " + c.snapshot() + " does not belong to a group"));
+                                        "snapshot "
+                                                + c.snapshot()
+                                                + " does not belong to a group"));
         if (group.epoch() == c.epoch() && group.stage().compareTo(c.stage()) >= 0) {
             return new Answered(SnapshotGroups.answer(tables, group.first())); // a repetition
         }
@@ -69,7 +73,9 @@ final class SnapshotGroupPlans {
                 new Event.SnapshotGivenUp(
                         c.volume(),
                         c.snapshot(),
-                        missing.isEmpty() ? c.reason() : c.reason() + "; still waiting for " + missing));
+                        missing.isEmpty()
+                                ? c.reason()
+                                : c.reason() + "; still waiting for " + missing));
     }
 
     private static boolean isBehind(SnapshotGroup group) {

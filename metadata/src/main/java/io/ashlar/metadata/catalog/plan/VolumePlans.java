@@ -83,7 +83,8 @@ final class VolumePlans {
 
     private static Answer deletedSince(String name) {
         return new Answer.Rejected(
-                ErrorCode.CONFLICT, "volume '" + name + "' was created by this request and then deleted");
+                ErrorCode.CONFLICT,
+                "volume '" + name + "' was created by this request and then deleted");
     }
 
     /** One that has a name. */
@@ -189,7 +190,8 @@ final class VolumePlans {
         if (!c.force() && LeaseRule.basis(tables, row.lease()).isEmpty()) {
             throw new Refusal(
                     ErrorCode.IN_USE,
-                    LeaseRule.describeHolder(tables, row) + "; detach its clients there, or add --force");
+                    LeaseRule.describeHolder(tables, row)
+                            + "; detach its clients there, or add --force");
         }
         if (!c.force() && !row.publications().rows().isEmpty()) {
             throw new Refusal(

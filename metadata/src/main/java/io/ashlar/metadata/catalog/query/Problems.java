@@ -91,9 +91,7 @@ public final class Problems {
                 (rolledBack.isEmpty()
                                 ? ""
                                 : "; rolled back to an older state: " + Placement.names(rolledBack))
-                        + (missing.isEmpty()
-                                ? ""
-                                : "; not reachable: " + Placement.names(missing));
+                        + (missing.isEmpty() ? "" : "; not reachable: " + Placement.names(missing));
         return new Problem(
                 Problem.DEGRADED,
                 volume.name(),
@@ -102,9 +100,7 @@ public final class Problems {
                                 volume.name(),
                                 reachable,
                                 volume.policy().mirrors(),
-                                causes.isEmpty()
-                                        ? "; the others are being resynced"
-                                        : causes));
+                                causes.isEmpty() ? "; the others are being resynced" : causes));
     }
 
     /** Of servers that do not reach each other, or that cannot be drained. */
