@@ -24,7 +24,6 @@ final class ChannelFile implements DeviceFile {
     private final Path path;
     private final FileChannel channel;
     private final Headroom headroom;
-    private final SyncPace syncPace = new SyncPace();
     private volatile long length;
     private Optional<ByteSource> onDisk = Optional.empty();
     private volatile Optional<DirectWriter> directWriter = Optional.empty();
@@ -199,11 +198,8 @@ final class ChannelFile implements DeviceFile {
 
     @Override
     public void sync() throws IOException {
-        long queuedBytes = syncPace.begin();
         settle();
-        long start = System.nanoTime();
         channel.force(false); // fdatasync: the length on disk is synced when it changed
-        syncPace.took(System.nanoTime() - start, queuedBytes);
     }
 
     @Override
@@ -234,16 +230,10 @@ final class ChannelFile implements DeviceFile {
             boolean queued = writer.write(source, at, length);
             if (queued) {
                 grown(at + bytes);
-                syncPace.queued(bytes);
             } else {
                 ChannelFile.this.write(source, at);
             }
             return queued;
-        }
-
-        @Override
-        public boolean wantsSync() {
-            return syncPace.isDue();
         }
 
         @Override

@@ -26,7 +26,12 @@ public interface WriteBehind {
      */
     boolean write(ByteBuffer source, long at) throws IOException;
 
-    /** Whether so much was queued that the file is best synced now. */
+    /**
+     * Returns whether an early sync is advisable.
+     *
+     * @deprecated The store no longer syncs early, and does not call this method.
+     */
+    @Deprecated
     default boolean wantsSync() {
         return false;
     }

@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
  * there, the next has a window behind them, round and round.
  */
 final class BatchMemory {
-    private static final int PAGE = CachePadding.PAGE_BYTES;
+    static final int PAGE = 4 << 10;
 
     /** With fewer, a window at the start would hold the batch before it, and wait for that. */
     private static final int WINDOWS = 3;

@@ -89,7 +89,7 @@ final class Durability {
     void start(long written) throws IOException {
         dirty += written;
         boolean asked = !waiting.isEmpty() || tableChanged || root.isPresent();
-        if (running || (!asked && dirty < dirtyBytes && !tail.wantsSync())) {
+        if (running || (!asked && dirty < dirtyBytes)) {
             return;
         }
         tail.prepare(dirty);

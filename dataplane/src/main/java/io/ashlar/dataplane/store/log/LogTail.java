@@ -17,12 +17,12 @@ import java.util.function.LongSupplier;
  * <p>A batch that goes past the page cache ({@link CacheBypass}) is only queued for the disk.
  *
  * <p>With {@code aheadBytes} zeros go out beyond the log's end, where nothing is yet: with each
- * write ({@link CachePadding}), and into space that the file system has never written, before a
+ * write, up to the end of the page, and into space that the file system has never written, before a
  * small sync, because each sync there costs it a commit of its own journal.
  */
 final class LogTail {
 
-    private static final int PAGE = CachePadding.PAGE_BYTES;
+    private static final int PAGE = BatchMemory.PAGE;
     private static final byte[] ZEROS = new byte[PAGE];
 
     /** A sync of more than this is not made faster by preparing the space of the next. */
@@ -41,7 +41,6 @@ final class LogTail {
     private final LongSupplier salts;
     private final BatchMemory memory;
     private final CacheBypass bypass = new CacheBypass();
-    private final CachePadding padding = new CachePadding();
     private final int aheadBytes;
     private final long firstNumber;
 
@@ -280,7 +279,8 @@ final class LogTail {
         int bytes = buffer.position();
         if (aheadBytes > 0) {
             buffer.limit(buffer.capacity());
-            zeros(padding.zerosBehind(bufferAt, bytes, Math.min(left(), buffer.remaining())));
+            // Fill the last page: the kernel would have to read a page that is written in part.
+            zeros((int) (-end() & (PAGE - 1)));
         }
         log.write(buffer.flip(), bufferAt);
         goOnIn(memory.whole(), bytes);
@@ -294,11 +294,6 @@ final class LogTail {
         unwritten = Long.MAX_VALUE;
     }
 
-    /** See {@link WriteBehind#wantsSync}. */
-    boolean wantsSync() {
-        return uncached.wantsSync();
-    }
-
     /** Returns when the disk has ended all that was queued, and throws if any of it is lost. */
     void awaitQueued() throws IOException {
         uncached.settle();
@@ -306,7 +301,6 @@ final class LogTail {
 
     /** Before a sync: sees to it that the next small one finds space that was written before. */
     void prepare(long syncing) throws IOException {
-        padding.synced();
         if (syncing <= SMALL_SYNC && prepared - end() < aheadBytes / 4) {
             long segmentEnd = segments.start(segment) + superblock.segmentBytes();
             zerosUpTo(Math.min(segmentEnd, end() + aheadBytes));

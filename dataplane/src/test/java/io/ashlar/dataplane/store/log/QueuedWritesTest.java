@@ -41,8 +41,6 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     private long seq;
     private int mostQueued;
     private boolean broken;
-    private boolean wantsSync;
-    private int logSyncs;
     private BooleanSupplier declines = () -> false;
 
     @BeforeEach
@@ -78,15 +76,10 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
                 if (declines.getAsBoolean()) {
                     return through.write(source, at);
                 }
-                assertEquals(0, (at + source.remaining()) % CachePadding.PAGE_BYTES);
+                assertEquals(0, (at + source.remaining()) % BatchMemory.PAGE);
                 queued.add(new Queued(file, source.slice(), at));
                 mostQueued = Math.max(mostQueued, queued.size());
                 return true;
-            }
-
-            @Override
-            public boolean wantsSync() {
-                return wantsSync;
             }
 
             @Override
@@ -136,10 +129,6 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     public void sync(String name, DeviceFile file) throws IOException {
         landAll(name);
         file.sync();
-        if (name.equals(Device.LOG)) {
-            logSyncs++;
-            wantsSync = false;
-        }
     }
 
     /** One batch of writes with so many blocks each, all of them answered. */
@@ -203,20 +192,6 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
         assertEquals(6, startAgain().last().seq());
         checkAll();
-    }
-
-    @Test
-    void aDiskThatWantsASyncGetsOneUnasked() {
-        batch(16, 16);
-        int before = logSyncs;
-        batch(16, 16);
-        device.pass(1);
-        assertEquals(before, logSyncs);
-
-        wantsSync = true;
-        batch(16, 16);
-        device.pass(1);
-        assertEquals(before + 1, logSyncs);
     }
 
     @Test
