@@ -111,7 +111,7 @@ final class Admission {
             MapPage page = mirror.map.pageOf(block);
             int index = BlockMap.indexOf(block);
             byte kind = page.kind(index);
-            return page.seq(index) != seq || (kind != MapPage.DATA && kind != MapPage.LOST);
+            return page.seq(index) != seq || (kind != BlockEntry.DATA && kind != BlockEntry.LOST);
         }
         return false;
     }

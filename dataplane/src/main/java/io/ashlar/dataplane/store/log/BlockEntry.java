@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.journal.PageImage;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -14,6 +15,13 @@ import java.util.Arrays;
 record BlockEntry(int index, byte kind, int checksum, long seq) {
 
     static final int BYTES = 16;
+
+    static final byte HOLE = PageImage.HOLE;
+    static final byte DATA = PageImage.DATA;
+    static final byte ZERO = PageImage.ZERO;
+
+    /** The block's data was found damaged. Reads fail until it is overwritten or repaired. */
+    static final byte LOST = 3;
 
     static BlockEntry read(ByteBuffer from) {
         int index = from.get() & 0xff;
@@ -32,7 +40,7 @@ record BlockEntry(int index, byte kind, int checksum, long seq) {
         int n = 0;
         for (int i = 0; i < entries; i++) {
             BlockEntry entry = read(body);
-            if (entry.kind == MapPage.DATA) {
+            if (entry.kind == DATA) {
                 checksums[n++] = entry.checksum;
             }
         }

@@ -192,7 +192,7 @@ final class BlockMap {
         }
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);
-            page.put(i, MapPage.LOST, seq, 0, MapPage.UNSURE);
+            page.put(i, BlockEntry.LOST, seq, 0, MapPage.UNSURE);
         }
         cache.change(page);
         page.storeWhole();

@@ -38,8 +38,8 @@ final class BlockRead {
     void add(int i, MapPage page, int index) {
         seqs[i] = page.seq(index);
         byte kind = page.kind(index);
-        bad[i] = kind == MapPage.LOST;
-        if (kind == MapPage.DATA) {
+        bad[i] = kind == BlockEntry.LOST;
+        if (kind == BlockEntry.DATA) {
             at[i] = page.at(index);
             checksums[i] = page.checksum(index);
         }

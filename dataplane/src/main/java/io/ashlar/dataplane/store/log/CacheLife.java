@@ -41,7 +41,7 @@ record CacheLife(String bootId, String mount) {
      * gives the time of the last change, so only the inode is used.
      */
     static String logFile(Path directory) throws IOException {
-        Path log = directory.resolve(Device.LOG);
+        Path log = directory.resolve(LogFile.NAME);
         if (!Files.exists(log)) {
             return "";
         }

@@ -273,7 +273,7 @@ final class Cleaner {
                 moved += relocate(mirror, pageIndex, body, payload);
             }
             // A damaged block is not moved: its place is noted as lost, so that reads say so.
-            byte kind = whole ? MapPage.DATA : MapPage.LOST;
+            byte kind = whole ? BlockEntry.DATA : BlockEntry.LOST;
             new BlockEntry(index, kind, whole ? page.checksum(index) : 0, page.seq(index))
                     .write(body);
             if (whole) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Device implements AutoCloseable {
 
-    static final String LOG = "log";
+    
 
     final Superblock superblock;
     final DeviceFiles files;

@@ -47,7 +47,7 @@ public final class DeviceFormat {
     private static final Set<String> FILES =
             Set.of(
                     DirectoryFiles.LOCK,
-                    Device.LOG,
+                    LogFile.NAME,
                     SyncedMark.NAME,
                     DeviceTable.NAME + "-a",
                     DeviceTable.NAME + "-b",
@@ -140,7 +140,7 @@ public final class DeviceFormat {
 
     /** Without a log and a whole superblock nothing was ever on it. */
     static boolean isVacant(DeviceFiles files) throws IOException {
-        Optional<DeviceFile> log = files.open(Device.LOG);
+        Optional<DeviceFile> log = files.open(LogFile.NAME);
         if (log.isPresent() && log.get().size() > 0) {
             return false;
         }
@@ -222,7 +222,7 @@ public final class DeviceFormat {
                         segments * wanted.segmentBytes(),
                         wanted.segmentBytes(),
                         wanted.unit());
-        files.create(Device.LOG).close();
+        files.create(LogFile.NAME).close();
         try (DeviceFile mark = files.create(SyncedMark.NAME)) {
             SyncedMark.UNKNOWN.write(mark); // has its space before the log takes the rest
         }

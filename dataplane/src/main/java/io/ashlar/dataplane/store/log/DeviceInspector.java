@@ -124,9 +124,9 @@ public final class DeviceInspector implements AutoCloseable {
         }
         return new DeviceReport.MirrorCount(
                 mirror.stored(),
-                kinds[MapPage.DATA],
-                kinds[MapPage.ZERO],
-                kinds[MapPage.LOST],
+                kinds[BlockEntry.DATA],
+                kinds[BlockEntry.ZERO],
+                kinds[BlockEntry.LOST],
                 old(mirror));
     }
 
@@ -136,7 +136,7 @@ public final class DeviceInspector implements AutoCloseable {
             for (int p = 0; p < layer.pages(); p++) {
                 MapPage page = layer.page(p);
                 for (int i = 0; i < Blocks.PER_PAGE; i++) {
-                    old += page.kind(i) == MapPage.DATA ? 1 : 0;
+                    old += page.kind(i) == BlockEntry.DATA ? 1 : 0;
                 }
                 device.cache.trim();
             }
@@ -254,7 +254,7 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     private static boolean written(MapPage page, int index) {
-        return page.seq(index) != 0 || page.kind(index) == MapPage.LOST;
+        return page.seq(index) != 0 || page.kind(index) == BlockEntry.LOST;
     }
 
     /**

@@ -144,7 +144,7 @@ record Draft(LogRecord record, byte[] payload) {
                         case PageImage.UNSURE -> MapPage.UNSURE;
                         default -> 0;
                     };
-            byte stored = kind >= PageImage.LOST ? MapPage.LOST : kind;
+            byte stored = kind >= PageImage.LOST ? BlockEntry.LOST : kind;
             new BlockEntry(image.indexes()[i], stored, checksum, image.seqs()[i]).write(body);
         }
         return new Draft(

@@ -68,7 +68,7 @@ final class ImageDraft {
 
     private static byte kindOf(MapPage from, int index) {
         byte kind = from.kind(index);
-        if (kind != MapPage.LOST) {
+        if (kind != BlockEntry.LOST) {
             return kind;
         }
         return from.unsure(index) ? PageImage.UNSURE : PageImage.LOST;

@@ -4,7 +4,6 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.ashlar.common.block.Blocks;
-import io.ashlar.dataplane.journal.PageImage;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -21,12 +20,7 @@ import java.nio.ByteOrder;
  */
 final class MapPage {
 
-    static final byte HOLE = PageImage.HOLE;
-    static final byte DATA = PageImage.DATA;
-    static final byte ZERO = PageImage.ZERO;
-
-    /** Had bytes, which the cleaner found damaged: reads fail until it is written or repaired. */
-    static final byte LOST = 3;
+    
 
     /**
      * In place of a lost block's checksum: the page that knew of it was damaged, and the seq is but
@@ -89,7 +83,7 @@ final class MapPage {
     /** What a survey tells of a block: a lost one counts as data. */
     byte told(int index) {
         byte kind = kind(index);
-        return kind == LOST ? DATA : kind;
+        return kind == BlockEntry.LOST ? BlockEntry.DATA : kind;
     }
 
     long seq(int index) {
@@ -113,7 +107,7 @@ final class MapPage {
 
     /** Whether the seq of a lost block is not known, see {@link #UNSURE}. */
     boolean unsure(int index) {
-        return kind(index) == LOST && checksum(index) == UNSURE;
+        return kind(index) == BlockEntry.LOST && checksum(index) == UNSURE;
     }
 
     void put(int index, byte kind, long seq, long at, int checksum) {
@@ -173,7 +167,7 @@ final class MapPage {
     long[] changedAfter(long after) {
         long[] mask = new long[Blocks.PER_PAGE / Long.SIZE];
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            if (seq(i) > after || kind(i) == LOST) {
+            if (seq(i) > after || kind(i) == BlockEntry.LOST) {
                 mask[i >>> 6] |= 1L << i;
             }
         }
@@ -184,7 +178,7 @@ final class MapPage {
     long newest() {
         long newest = 0;
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
-            newest = Math.max(newest, kind(i) == LOST ? StoredPage.ANY : seq(i));
+            newest = Math.max(newest, kind(i) == BlockEntry.LOST ? StoredPage.ANY : seq(i));
         }
         return newest;
     }

@@ -145,7 +145,7 @@ final class Past {
 
     /** A copy brings an old version, which the next one replaced at {@code until}. */
     void copy(long block, BlockEntry entry, long at, long until) {
-        boolean unsure = entry.kind() == MapPage.LOST && entry.checksum() == MapPage.UNSURE;
+        boolean unsure = entry.kind() == BlockEntry.LOST && entry.checksum() == MapPage.UNSURE;
         if (unsure || isNeeded(entry.seq(), until)) {
             layerFor(block).put(block, entry.kind(), entry.seq(), at, entry.checksum());
         }
@@ -222,7 +222,7 @@ final class Past {
         int index = BlockMap.indexOf(block);
         for (BlockMap layer : layers) {
             if (layer.pageOf(block).knows(index)) {
-                layer.put(block, MapPage.HOLE, 0, 0, 0);
+                layer.put(block, BlockEntry.HOLE, 0, 0, 0);
             }
         }
     }
@@ -348,7 +348,7 @@ final class Past {
         int index = BlockMap.indexOf(block);
         for (BlockMap map : maps) {
             MapPage page = map.pageOf(block);
-            if (page.kind(index) == MapPage.DATA && page.at(index) == at) {
+            if (page.kind(index) == BlockEntry.DATA && page.at(index) == at) {
                 return page;
             }
         }
@@ -363,9 +363,9 @@ final class Past {
         int index = BlockMap.indexOf(block);
         for (BlockMap map : maps) {
             MapPage page = map.pageOf(block);
-            if (page.kind(index) == MapPage.DATA
+            if (page.kind(index) == BlockEntry.DATA
                     && page.seq(index) == seq
-                    && (kind == MapPage.LOST || page.checksum(index) == checksum)) {
+                    && (kind == BlockEntry.LOST || page.checksum(index) == checksum)) {
                 map.put(block, kind, seq, at, checksum);
                 return;
             }
@@ -531,7 +531,7 @@ final class Past {
                             used.add(page);
                         } else {
                             long block = (long) number * Blocks.PER_PAGE + index;
-                            page.map().put(block, MapPage.HOLE, 0, 0, 0);
+                            page.map().put(block, BlockEntry.HOLE, 0, 0, 0);
                         }
                     });
         }

@@ -30,7 +30,7 @@ final class PayloadBlocks {
         int n = 0;
         for (int i = 0; i < record.blocks(); i++) {
             BlockEntry entry = BlockEntry.read(body);
-            if (entry.kind() == MapPage.DATA) {
+            if (entry.kind() == BlockEntry.DATA) {
                 blocks[n++] = record.first() * Blocks.PER_PAGE + entry.index();
             }
         }

@@ -139,7 +139,7 @@ final class Recovery {
         return new Device(
                 superblock,
                 files,
-                existing(files, Device.LOG),
+                existing(files, LogFile.NAME),
                 existing(files, SyncedMark.NAME),
                 TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.SNAPSHOTS),
                 TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.SNAPSHOTS),

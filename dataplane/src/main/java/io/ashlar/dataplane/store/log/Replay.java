@@ -40,7 +40,7 @@ final class Replay {
             mirror.past.keep(record.first() + i);
             mirror.map.put(
                     record.first() + i,
-                    MapPage.DATA,
+                    BlockEntry.DATA,
                     record.position().seq(),
                     payloadAt + ((long) i << Blocks.SHIFT),
                     checksums.getInt());
@@ -49,7 +49,7 @@ final class Replay {
     }
 
     private static void zero(MirrorState mirror, LogRecord record, long at) {
-        byte kind = record.trim() ? MapPage.HOLE : MapPage.ZERO;
+        byte kind = record.trim() ? BlockEntry.HOLE : BlockEntry.ZERO;
         for (int i = 0; i < record.blocks(); i++) {
             mirror.past.keep(record.first() + i);
             mirror.map.put(record.first() + i, kind, record.position().seq(), 0, 0);
@@ -98,7 +98,7 @@ final class Replay {
                 mirror.past.forget(block);
             }
             BlockEntry version = entry;
-            long at = version.kind() == MapPage.DATA ? next : 0;
+            long at = version.kind() == BlockEntry.DATA ? next : 0;
             entry = left > 1 ? BlockEntry.read(body) : entry;
             if (left > 1 && entry.index() == version.index()) {
                 mirror.past.copy(block, version, at, entry.seq());
@@ -117,7 +117,7 @@ final class Replay {
         long next = payloadAt;
         for (int i = 0; i < record.blocks(); i++) {
             BlockEntry entry = BlockEntry.read(body);
-            boolean data = entry.kind() == MapPage.DATA;
+            boolean data = entry.kind() == BlockEntry.DATA;
             mirror.move(
                     record.first() * Blocks.PER_PAGE + entry.index(),
                     entry.kind(),
@@ -191,7 +191,7 @@ final class Replay {
     private static void repair(MirrorState mirror, LogRecord record, long payloadAt) {
         int checksum = record.fields().getInt();
         mirror.past.keepUnsure(record.first());
-        mirror.map.put(record.first(), MapPage.DATA, record.position().seq(), payloadAt, checksum);
+        mirror.map.put(record.first(), BlockEntry.DATA, record.position().seq(), payloadAt, checksum);
     }
 
     private static void moveTail(MirrorState mirror, LogRecord record, long at, long payloadAt) {
@@ -200,7 +200,7 @@ final class Replay {
         ByteBuffer checksums = record.fields();
         for (int i = 0; checksums.hasRemaining(); i++) {
             long to = payloadAt + ((long) i << Blocks.SHIFT);
-            mirror.past.move(record.first() + i, MapPage.DATA, seq, to, checksums.getInt());
+            mirror.past.move(record.first() + i, BlockEntry.DATA, seq, to, checksums.getInt());
         }
     }
 }

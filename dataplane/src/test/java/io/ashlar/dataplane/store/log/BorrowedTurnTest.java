@@ -69,7 +69,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
 
     @Override
     public void write(String name, DeviceFile file, ByteBuffer source, long at) throws IOException {
-        if (broken && name.equals(Device.LOG)) {
+        if (broken && name.equals(LogFile.NAME)) {
             throw new InternalError("planted");
         }
         long end = System.nanoTime() + (slow ? SLOW_NANOS : 0);

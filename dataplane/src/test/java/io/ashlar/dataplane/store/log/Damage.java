@@ -76,7 +76,7 @@ public enum Damage {
             case ONE_ROOT -> List.of(new Bit("map-a", IN_BODY));
             case BOTH_ROOTS -> twice("map");
             case SYNCED_MARK -> List.of(new Bit("synced", 20));
-            default -> List.of(new Bit(Device.LOG, inLog(files)));
+            default -> List.of(new Bit(LogFile.NAME, inLog(files)));
         };
     }
 

@@ -244,7 +244,7 @@ class DamagedPlacesTest {
             public int read(String name, DeviceFile file, ByteBuffer target, long at)
                     throws IOException {
                 boolean hit = at <= place && place < at + target.remaining();
-                if (hit && name.equals(Device.LOG) && still.getAsBoolean()) {
+                if (hit && name.equals(LogFile.NAME) && still.getAsBoolean()) {
                     throw new IOException("Input/output error");
                 }
                 return file.read(target, at);

@@ -89,7 +89,7 @@ class DeviceFailureTest {
                     @Override
                     public void write(String name, DeviceFile file, ByteBuffer source, long at)
                             throws IOException {
-                        if (readOnly && !name.equals(Device.LOG)) {
+                        if (readOnly && !name.equals(LogFile.NAME)) {
                             answer.join();
                         }
                         fault.write(name, file, source, at);
@@ -210,7 +210,7 @@ class DeviceFailureTest {
                 new FaultyFiles.Fault() {
                     @Override
                     public void sync(String name, DeviceFile file) throws IOException {
-                        if (name.equals(Device.LOG)) {
+                        if (name.equals(LogFile.NAME)) {
                             throw new IOException("Input/output error");
                         }
                         file.sync();

@@ -97,7 +97,7 @@ class DeviceTableTest {
     @Test
     void aCopyOfARunningDeviceMayLackWritesAndOneOfAStoppedDeviceDoesNot(@TempDir Path directory)
             throws IOException {
-        Path log = Files.createFile(directory.resolve(Device.LOG));
+        Path log = Files.createFile(directory.resolve(LogFile.NAME));
         String original = CacheLife.logFile(directory);
         Files.move(
                 Files.copy(log, directory.resolve("copy")),

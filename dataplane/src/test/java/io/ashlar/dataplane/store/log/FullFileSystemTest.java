@@ -50,7 +50,7 @@ final class FullFileSystemTest {
                 @Override
                 public void write(String name, DeviceFile file, ByteBuffer source, long at)
                         throws IOException {
-                    if (name.equals(Device.LOG) && at + source.remaining() > taken) {
+                    if (name.equals(LogFile.NAME) && at + source.remaining() > taken) {
                         throw new IOException("No space left on device");
                     }
                     file.write(source, at);

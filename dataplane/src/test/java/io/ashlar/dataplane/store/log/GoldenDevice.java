@@ -53,7 +53,7 @@ record GoldenDevice(String name) {
     Set<RecordType> types() throws IOException {
         ForgetfulDisk disk = disk();
         Superblock superblock = Recovery.superblock(disk);
-        DeviceFile log = disk.open(Device.LOG).orElseThrow();
+        DeviceFile log = disk.open(LogFile.NAME).orElseThrow();
         Set<RecordType> types = EnumSet.noneOf(RecordType.class);
         new LogScan(superblock, log, new Segments(superblock), LogPosition.START, 0)
                 .walk(LogPosition.START, (frame, at) -> types.add(frame.record().type()));

@@ -73,7 +73,7 @@ class KilledWhileFullTest {
                     public int read(String name, DeviceFile file, ByteBuffer target, long at)
                             throws IOException {
                         boolean header = target.remaining() == SegmentHeader.BYTES;
-                        headers.addAndGet(header && name.equals(Device.LOG) ? 1 : 0);
+                        headers.addAndGet(header && name.equals(LogFile.NAME) ? 1 : 0);
                         return file.read(target, at);
                     }
                 };

@@ -30,7 +30,7 @@ class ManySnapshotsTest {
     private BenchDevice device(long pages, int pagesInMemory) throws IOException {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
-        disk.open(Device.LOG).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
+        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         BenchDevice device =
                 new BenchDevice(
                         disk,

@@ -128,8 +128,8 @@ final class MapIndexTest {
         assertEquals(last, stored(200).newest());
         reopen();
         assertEquals(last, map().page(200).seq(39));
-        assertEquals(MapPage.DATA, map().page(200).kind(255));
-        assertEquals(MapPage.HOLE, map().page(200).kind(254));
+        assertEquals(BlockEntry.DATA, map().page(200).kind(255));
+        assertEquals(BlockEntry.HOLE, map().page(200).kind(254));
     }
 
     /** Else the others' changes would wait for memory until all of a large one is given up. */

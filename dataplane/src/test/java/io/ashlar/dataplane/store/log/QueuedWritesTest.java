@@ -84,7 +84,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
 
             @Override
             public void settle() throws IOException {
-                landAll(Device.LOG);
+                landAll(LogFile.NAME);
             }
 
             @Override
@@ -108,7 +108,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     }
 
     private void landAll(String name) throws IOException {
-        while (name.equals(Device.LOG) && !queued.isEmpty()) {
+        while (name.equals(LogFile.NAME) && !queued.isEmpty()) {
             land(queued.getLast());
         }
     }
@@ -174,7 +174,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
                     device.sync();
                 }
             }
-            landAll(Device.LOG);
+            landAll(LogFile.NAME);
             assertFalse(startAgain().standing().suspect());
             checkAll();
         }
@@ -188,7 +188,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         batch(200);
         batch(49, 60);
         batch(16, 16);
-        landAll(Device.LOG);
+        landAll(LogFile.NAME);
 
         assertEquals(6, startAgain().last().seq());
         checkAll();
@@ -210,7 +210,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         batch(16, 16);
         batch(16);
         queued.removeLast();
-        landAll(Device.LOG);
+        landAll(LogFile.NAME);
 
         StoredMirror found = startAgain();
 

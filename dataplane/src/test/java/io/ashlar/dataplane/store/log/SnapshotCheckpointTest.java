@@ -44,7 +44,7 @@ class SnapshotCheckpointTest {
     void aProcessThatDiesFindsWhatCountedAndNoMore() throws IOException {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
-        disk.open(Device.LOG).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
+        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         Arrays.fill(now, Checksum.ZERO_BLOCK);
         BenchDevice device = open(disk);
         done(device, new StoreRequest.Create(Samples.label(1, PAGES * Blocks.PER_PAGE)));

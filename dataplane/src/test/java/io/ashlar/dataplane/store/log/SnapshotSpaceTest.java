@@ -41,7 +41,7 @@ class SnapshotSpaceTest {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
         // This disk copies a file that grows: all at once is quicker.
-        disk.open(Device.LOG).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
+        disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         device =
                 new BenchDevice(
                         disk,

@@ -171,7 +171,7 @@ class SurplusTest {
         thinnedOut(first, 60).close();
         ForgetfulDisk disk = first.settled();
         open(disk, "boot-1").pass(LONG);
-        assertTrue(disk.content(Device.LOG).length < first.content(Device.LOG).length / 3);
+        assertTrue(disk.content(LogFile.NAME).length < first.content(LogFile.NAME).length / 3);
 
         ForgetfulDisk.Cursor cursor = disk.new Cursor();
         while (cursor.advance()) {
