@@ -15,18 +15,18 @@ import java.nio.file.Path;
 final class CachedFile implements CachedBytes, AutoCloseable {
 
     /** So many reads look first after one that found something missing. */
-    private static final int WARY = 1 << 10;
+    private static final int CHECKS_AFTER_MISS = 1 << 10;
 
     private static final ThreadLocal<Memory> MEMORY = ThreadLocal.withInitial(Memory::new);
 
     private final NativeFile file;
     private final MemorySegment map;
     private final long length;
-    private final Unsettled unsettled;
-    private volatile int wary = WARY;
+    private final InFlightWrites inFlight;
+    private volatile int checksLeft = CHECKS_AFTER_MISS;
 
     /** Says which bytes are on their way to the disk: the cache may have older ones. */
-    interface Unsettled {
+    interface InFlightWrites {
         boolean test(long at, int length);
     }
 
@@ -43,8 +43,8 @@ final class CachedFile implements CachedBytes, AutoCloseable {
      *
      * @throws IOException if this system cannot read so
      */
-    CachedFile(Path path, long length, Unsettled unsettled) throws IOException {
-        this.unsettled = unsettled;
+    CachedFile(Path path, long length, InFlightWrites inFlight) throws IOException {
+        this.inFlight = inFlight;
         this.file = NativeFile.openCached(path);
         this.length = length;
         try {
@@ -58,18 +58,18 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     @Override
     public boolean read(int length, long at, Sink sink) {
         Memory memory = MEMORY.get();
-        int left = wary;
+        int left = checksLeft;
         if (left > 0) {
             if (!NativeFile.resident(map, at, length, memory.pages)) {
-                wary = WARY;
+                checksLeft = CHECKS_AFTER_MISS;
                 return false;
             }
-            wary = left - 1; // a lost update among threads costs one look
+            checksLeft = left - 1; // a lost update among threads costs one look
         }
         if (take(memory, length, at, sink)) {
             return true;
         }
-        wary = WARY;
+        checksLeft = CHECKS_AFTER_MISS;
         return false;
     }
 
@@ -79,7 +79,7 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     }
 
     private boolean take(Memory memory, int length, long at, Sink sink) {
-        if (unsettled.test(at, length) || file.readNow(memory.vector, length, at) < length) {
+        if (inFlight.test(at, length) || file.readNow(memory.vector, length, at) < length) {
             return false;
         }
         MemorySegment.copy(memory.bytes, ValueLayout.JAVA_BYTE, 0, memory.copy, 0, length);

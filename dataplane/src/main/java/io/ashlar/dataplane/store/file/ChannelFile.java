@@ -102,12 +102,12 @@ final class ChannelFile implements DeviceFile {
         }
     }
 
-    private boolean isUnsettled(long at, int bytes) {
-        return directWriter.isPresent() && directWriter.get().isUnsettled(at, bytes);
+    private boolean isInFlight(long at, int bytes) {
+        return directWriter.isPresent() && directWriter.get().isInFlight(at, bytes);
     }
 
     private int readSettled(ByteSource way, ByteBuffer target, long at) throws IOException {
-        if (isUnsettled(at, target.remaining())) {
+        if (isInFlight(at, target.remaining())) {
             settle();
         }
         return way.read(target, at);
@@ -188,7 +188,7 @@ final class ChannelFile implements DeviceFile {
     public Optional<CachedBytes> cached(long length) {
         if (cached.isEmpty()) {
             try {
-                cached = Optional.of(new CachedFile(path, length, this::isUnsettled));
+                cached = Optional.of(new CachedFile(path, length, this::isInFlight));
             } catch (IOException | LinkageError e) {
                 LOG.warn("{} is read by threads of the device only: {}", path, Reason.of(e));
             }

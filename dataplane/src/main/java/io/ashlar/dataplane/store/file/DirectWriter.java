@@ -43,15 +43,15 @@ final class DirectWriter implements AutoCloseable {
     private final WriteQueue queue;
     private final ByteSink cache;
     private final LongSupplier clock;
-    private final DirectPace pace = new DirectPace();
-    private final TreeMap<Long, Write> underWay = new TreeMap<>();
+    private final DirectWritePolicy policy = new DirectWritePolicy();
+    private final TreeMap<Long, Write> inFlight = new TreeMap<>();
     private final List<Write> failed = new ArrayList<>();
     private @Nullable Throwable loss;
     private long waitedNanos;
     private boolean closed;
 
     /** Of the file: holds every write that is under way, or lost. */
-    private volatile Span unsettled = Span.NONE;
+    private volatile Span inFlightRange = Span.NONE;
 
     /** Owns the queue; {@code cache} writes the same file through the page cache. */
     DirectWriter(WriteQueue queue, ByteSink cache, LongSupplier clock) {
@@ -75,23 +75,23 @@ final class DirectWriter implements AutoCloseable {
         if (at % queue.alignment() != 0) {
             return false; // the kernel would refuse it, which says nothing of the next write
         }
-        if (closed || loss != null || !source.isDirect() || !pace.admits(bytes)) {
+        if (closed || loss != null || !source.isDirect() || !policy.admits(bytes)) {
             return false;
         }
-        if (at != unsettled.to || underWay.size() == WriteQueue.DEPTH) {
+        if (at != inFlightRange.to || inFlight.size() == WriteQueue.DEPTH) {
             settle();
         }
         Write write = new Write(source, at);
         // When a write beyond the end fails, ext4 frees all that was set aside there (P8).
         boolean within = at + bytes <= length || queue.extend(at, bytes);
         if (!within || !queue.begin(source, at)) {
-            pace.pause();
+            policy.pause();
             return false;
         }
-        underWay.put(at, write);
+        inFlight.put(at, write);
         source.position(source.limit());
         collect(/* wait= */ false); // one that the kernel refuses has ended by now
-        pace.took(clock.getAsLong() - start + waitedNanos, bytes);
+        policy.recordWrite(clock.getAsLong() - start + waitedNanos, bytes);
         waitedNanos = 0;
         return true;
     }
@@ -112,8 +112,8 @@ final class DirectWriter implements AutoCloseable {
     }
 
     /** Whether these bytes may not have reached the file; never waits. */
-    boolean isUnsettled(long at, long length) {
-        return unsettled.overlaps(at, length);
+    boolean isInFlight(long at, long length) {
+        return inFlightRange.overlaps(at, length);
     }
 
     /**
@@ -122,13 +122,13 @@ final class DirectWriter implements AutoCloseable {
      * @throws IOException from now on, if one of them could not be written either way
      */
     void settle() throws IOException {
-        if (isUnsettled(0, Long.MAX_VALUE)) {
+        if (isInFlight(0, Long.MAX_VALUE)) {
             await(_ -> true);
         }
     }
 
     private synchronized void await(Predicate<Write> awaited) throws IOException {
-        while (loss == null && isUnderWay(awaited)) {
+        while (loss == null && anyInFlight(awaited)) {
             collect(/* wait= */ true);
         }
         if (loss != null) {
@@ -136,8 +136,8 @@ final class DirectWriter implements AutoCloseable {
         }
     }
 
-    private boolean isUnderWay(Predicate<Write> which) {
-        for (Write write : underWay.values()) {
+    private boolean anyInFlight(Predicate<Write> which) {
+        for (Write write : inFlight.values()) {
             if (which.test(write)) {
                 return true;
             }
@@ -149,29 +149,29 @@ final class DirectWriter implements AutoCloseable {
         try {
             queue.collect(wait, this::ended);
             if (!failed.isEmpty()) {
-                writeFailedAgain();
+                retryFailed();
             }
         } catch (IOException | RuntimeException | Error e) { // the kernel tells of a write once
             loss = e;
-            unsettled = Span.ALL;
+            inFlightRange = Span.ALL;
             throw e;
         }
-        unsettled =
-                underWay.isEmpty()
+        inFlightRange =
+                inFlight.isEmpty()
                         ? Span.NONE
-                        : new Span(underWay.firstKey(), underWay.lastEntry().getValue().end());
+                        : new Span(inFlight.firstKey(), inFlight.lastEntry().getValue().end());
     }
 
     private void ended(long at, long written) {
-        Write write = underWay.remove(at);
+        Write write = inFlight.remove(at);
         if (write != null && written != write.bytes.capacity()) {
             failed.add(write);
         }
     }
 
-    private void writeFailedAgain() throws IOException {
-        pace.pause();
-        while (!underWay.isEmpty()) { // they may share a page
+    private void retryFailed() throws IOException {
+        policy.pause();
+        while (!inFlight.isEmpty()) { // they may share a page
             queue.collect(/* wait= */ true, this::ended);
         }
         for (Write write : failed) {
@@ -186,7 +186,7 @@ final class DirectWriter implements AutoCloseable {
         if (!closed) {
             closed = true;
             queue.close();
-            underWay.clear();
+            inFlight.clear();
         }
     }
 }

@@ -28,7 +28,7 @@ final class NativeFile implements AutoCloseable {
     private static final int TOO_LARGE = 27;
 
     /** For the state of an open file, of which only the number of blocks is wanted. */
-    private static final int OF_HANDLE = 0x1000; // AT_EMPTY_PATH
+    private static final int AT_EMPTY_PATH = 0x1000; // AT_EMPTY_PATH
 
     private static final int BLOCKS = 0x400; // STATX_BLOCKS
     private static final int STATE_BYTES = 256;
@@ -132,7 +132,7 @@ final class NativeFile implements AutoCloseable {
             long nothing = arena.allocateFrom("").address();
             long failed =
                     SystemCall.STATX.call(
-                            descriptor, nothing, OF_HANDLE, BLOCKS, found.address(), 0);
+                            descriptor, nothing, AT_EMPTY_PATH, BLOCKS, found.address(), 0);
             if ((int) failed != 0) {
                 throw failed("look at", path);
             }
@@ -147,7 +147,12 @@ final class NativeFile implements AutoCloseable {
             long nothing = arena.allocateFrom("").address();
             long failed =
                     SystemCall.STATX.call(
-                            descriptor, nothing, OF_HANDLE, DIRECT_ALIGNMENT, found.address(), 0);
+                            descriptor,
+                            nothing,
+                            AT_EMPTY_PATH,
+                            DIRECT_ALIGNMENT,
+                            found.address(),
+                            0);
             int alignment = (int) failed == 0 ? found.get(JAVA_INT, DIRECT_ALIGNMENT_AT) : 0;
             return alignment > 0 ? alignment : LARGE_SECTOR;
         }

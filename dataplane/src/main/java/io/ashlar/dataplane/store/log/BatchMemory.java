@@ -44,8 +44,8 @@ final class BatchMemory {
     }
 
     /** The window behind the batch that the disk has been given, of so many bytes. */
-    ByteBuffer awaitNext(int givenBytes) throws IOException {
-        start += Math.ceilDiv(givenBytes, PAGE) * PAGE;
+    ByteBuffer awaitNext(int submittedBytes) throws IOException {
+        start += Math.ceilDiv(submittedBytes, PAGE) * PAGE;
         if (start + windowBytes > batchBytes) {
             start = 0;
         }

@@ -22,24 +22,24 @@ import org.jspecify.annotations.Nullable;
 final class BlockMap {
 
     /** With more than so many changed blocks a page is stored whole: it is read sooner then. */
-    private static final int MOST_CHANGES = 32;
+    private static final int MAX_DELTA_BLOCKS = 32;
 
     /** The same while it was never stored whole: then they are all there is to read. */
-    private static final int MOST_ALONE = 128;
+    private static final int MAX_BLOCKS_WITHOUT_BASE = 128;
 
     /** Who goes through all pages has the disk fetch so many before they are looked at. */
-    private static final int AHEAD = 16;
+    private static final int PREFETCH_PAGES = 16;
 
     /** Pages read in one step of that. */
-    private static final int MOST_FETCHES = 16;
+    private static final int MAX_FETCHES = 16;
 
     private final Owner owner;
     private final int layer;
     private final Segments segments;
     private final DeviceFile log;
     private final @Nullable CachedBytes cached;
-    private final PageCache cache;
-    private final MapStamp stamp;
+    private final MapPageCache cache;
+    private final MapSeqLock stamp;
     private final LongUnaryOperator highestSeq;
     private final LoadedPages pages;
     private final MapIndex index;
@@ -49,7 +49,7 @@ final class BlockMap {
     /**
      * All holes.
      *
-     * @param layer 0 for what blocks hold now, see {@link Past}
+     * @param layer 0 for what blocks hold now, see {@link SnapshotVersions}
      * @param highestSeq asked for blocks whose page is found damaged: what their seq may have been
      */
     BlockMap(
@@ -97,7 +97,7 @@ final class BlockMap {
 
     /** How many of them say anything, or did. */
     int used() {
-        return used + index.unsure();
+        return used + index.uncountedPages();
     }
 
     /** Says nothing of any block. Not to be changed. */
@@ -108,10 +108,10 @@ final class BlockMap {
     /** Holes behind what there is; nothing if there is as much already. */
     void grow(long extentBlocks) {
         int count = Math.max(pages(), pages(extentBlocks));
-        stamp.begin();
+        stamp.beginWrite();
         pages.grow(count);
         index.grow(count);
-        stamp.end();
+        stamp.endWrite();
     }
 
     /** For reading. */
@@ -125,11 +125,11 @@ final class BlockMap {
     }
 
     /** A page will be needed: has the disk fetch it meanwhile. */
-    void expect(int number) {
+    void prefetch(int number) {
         if (cached != null && number < pages() && pages.get(number) == null) {
             StoredPage stored = index.get(number);
             if (stored != null) {
-                stored.expect(cached);
+                stored.prefetch(cached);
             }
         }
     }
@@ -140,15 +140,15 @@ final class BlockMap {
     }
 
     /** Whether a page says nothing of any block, as far as memory knows. */
-    boolean lacks(int number) {
-        return pages.get(number) == null && index.lacks(number);
+    boolean isAbsent(int number) {
+        return pages.get(number) == null && index.isAbsent(number);
     }
 
     /**
      * The page of a block if it is in memory or has no need to be; from any thread, which has to
-     * ask {@link MapStamp} whether what it saw is true.
+     * ask {@link MapSeqLock} whether what it saw is true.
      */
-    Optional<MapPage> glimpse(long block) {
+    Optional<MapPage> peek(long block) {
         int number = (int) (block / Blocks.PER_PAGE);
         if (number >= pages.count()) {
             return Optional.empty(); // it grows at this moment
@@ -157,7 +157,7 @@ final class BlockMap {
         if (page != null) {
             return Optional.of(page);
         }
-        return index.lacks(number) ? Optional.of(empty) : Optional.empty();
+        return index.isAbsent(number) ? Optional.of(empty) : Optional.empty();
     }
 
     /** For reading: the page of a block. */
@@ -170,9 +170,9 @@ final class BlockMap {
     }
 
     private MapPage keep(MapPage page) {
-        stamp.begin();
+        stamp.beginWrite();
         pages.put(page);
-        stamp.end();
+        stamp.endWrite();
         return page;
     }
 
@@ -209,9 +209,9 @@ final class BlockMap {
         int index = indexOf(block);
         cache.change(page);
         segments.count(page.at(index), -1);
-        stamp.begin();
+        stamp.beginWrite();
         page.put(index, kind, seq, at, checksum);
-        stamp.end();
+        stamp.endWrite();
         segments.count(at, 1);
     }
 
@@ -221,14 +221,14 @@ final class BlockMap {
     }
 
     /** What is stored of a page is to be stored anew; all of it, not only what changed since. */
-    void storeAnew(int number) {
+    void markForRewrite(int number) {
         MapPage page = page(number);
         cache.change(page);
         page.storeWhole();
     }
 
     /** What changed of a page since it was stored whole is to be stored anew. */
-    void storeChangesAnew(int number) {
+    void markChangesForRewrite(int number) {
         cache.change(page(number));
     }
 
@@ -239,12 +239,12 @@ final class BlockMap {
             return false;
         }
         if (stored != null && stored.at() != 0) {
-            return page.changed() <= MOST_CHANGES;
+            return page.changed() <= MAX_DELTA_BLOCKS;
         }
         // Old versions may be few and far between. Released software knows no such page.
         return layer > 0
                 && (stored == null || stored.changed() > 0)
-                && page.changed() <= MOST_ALONE;
+                && page.changed() <= MAX_BLOCKS_WITHOUT_BASE;
     }
 
     /** Notes where the page as it is now was stored whole. */
@@ -288,9 +288,9 @@ final class BlockMap {
         if (page.dirty()) {
             return false;
         }
-        stamp.begin(); // its memory is another page's soon
+        stamp.beginWrite(); // its memory is another page's soon
         pages.remove(page.number());
-        stamp.end();
+        stamp.endWrite();
         cache.release(page);
         return true;
     }
@@ -301,7 +301,7 @@ final class BlockMap {
      * page.
      */
     int changedAfter(long after, int from, int count, BlockSet changed) {
-        return eachChanged(
+        return forEachChanged(
                 after,
                 from,
                 pages(),
@@ -313,15 +313,15 @@ final class BlockMap {
      * Has {@code look} see the pages from {@code from} on, and before {@code end}, that may hold a
      * change above {@code after}, at most {@code count} of them; returns the next page.
      */
-    int eachChanged(long after, int from, int end, int count, ObjIntConsumer<MapPage> look) {
+    int forEachChanged(long after, int from, int end, int count, ObjIntConsumer<MapPage> visitor) {
         int next = from;
-        for (Step step = new Step(count); next < end && step.goesOn(next); next++) {
-            int later = next + AHEAD;
+        for (Step step = new Step(count); next < end && step.mayContinue(next); next++) {
+            int later = next + PREFETCH_PAGES;
             if (later < end && index.mayHold(later, after)) {
-                expect(later);
+                prefetch(later);
             }
             if (mayHold(next, after)) {
-                look.accept(page(next), next);
+                visitor.accept(page(next), next);
                 step.left--;
             }
         }
@@ -345,14 +345,14 @@ final class BlockMap {
     /** Bounds how long others wait for who goes through all pages. */
     private final class Step {
 
-        private final long fetches = cache.fetches() + MOST_FETCHES;
+        private final long fetches = cache.fetches() + MAX_FETCHES;
         private int left;
 
         Step(int pages) {
             this.left = pages;
         }
 
-        boolean goesOn(int next) {
+        boolean mayContinue(int next) {
             return next < pages() && left > 0 && cache.fetches() < fetches;
         }
     }
@@ -365,10 +365,10 @@ final class BlockMap {
             int count = Math.min(Blocks.PER_PAGE - index, kinds.length - at);
             MapPage page = pageOf(range.first() + at);
             if (page == empty) {
-                Arrays.fill(kinds, at, at + count, page.told(0));
+                Arrays.fill(kinds, at, at + count, page.reportedKind(0));
             } else {
                 for (int i = 0; i < count; i++) {
-                    kinds[at + i] = page.told(index + i);
+                    kinds[at + i] = page.reportedKind(index + i);
                 }
             }
             at += count;
@@ -382,8 +382,8 @@ final class BlockMap {
      */
     int clear(int from, int count) {
         int next = from;
-        for (Step step = new Step(count); step.goesOn(next); next++) {
-            expect(next + AHEAD);
+        for (Step step = new Step(count); step.mayContinue(next); next++) {
+            prefetch(next + PREFETCH_PAGES);
             MapPage page = page(next);
             if (page != empty) {
                 clear(page);
@@ -391,9 +391,9 @@ final class BlockMap {
             }
         }
         if (next == pages()) {
-            stamp.begin();
+            stamp.beginWrite();
             index.clear();
-            stamp.end();
+            stamp.endWrite();
         }
         return next;
     }
@@ -407,10 +407,10 @@ final class BlockMap {
 
     /** Of a page that says nothing any more nothing is stored either. */
     void remove(MapPage page) {
-        stamp.begin();
+        stamp.beginWrite();
         pages.remove(page.number());
         index.remove(page.number());
-        stamp.end();
+        stamp.endWrite();
         cache.release(page);
         count(-1);
     }

@@ -59,7 +59,7 @@ final class BlockRead {
     void run() throws IOException {
         int n;
         for (int i = 0; i < at.length; i += n) {
-            n = together(i);
+            n = contiguousBlocks(i);
             if (at[i] != 0) {
                 read(i, n);
             }
@@ -67,7 +67,7 @@ final class BlockRead {
     }
 
     /** How many blocks from this one on lie together. */
-    private int together(int first) {
+    private int contiguousBlocks(int first) {
         int n = 1;
         while (at[first] != 0
                 && first + n < at.length
@@ -81,7 +81,7 @@ final class BlockRead {
     boolean runCached(CachedBytes cache) {
         int n;
         for (int i = 0; i < at.length; i += n) {
-            n = together(i);
+            n = contiguousBlocks(i);
             if (at[i] != 0 && !cache.read(n << Blocks.SHIFT, at[i], sink(i, n))) {
                 return false;
             }
@@ -94,7 +94,7 @@ final class BlockRead {
         boolean there = true;
         int n;
         for (int i = 0; i < at.length; i += n) {
-            n = together(i);
+            n = contiguousBlocks(i);
             there &= at[i] == 0 || cache.fetch(n << Blocks.SHIFT, at[i], sink(i, n));
         }
         return there;
@@ -135,12 +135,12 @@ final class BlockRead {
     }
 
     /** Only the verdicts are wanted: lets go of the bytes. */
-    void forgetBytes() {
+    void releaseBytes() {
         bytes = null;
     }
 
     /** Whether the bytes of all blocks match. */
-    boolean whole() {
+    boolean allValid() {
         for (boolean one : bad) {
             if (one) {
                 return false;
@@ -167,7 +167,7 @@ final class BlockRead {
 
     /** The blocks whose bytes match. */
     Payload good() {
-        if (whole()) {
+        if (allValid()) {
             return new Payload(bytes(), checksums);
         }
         int[] good = IntStream.range(0, bad.length).filter(i -> !bad[i]).toArray();

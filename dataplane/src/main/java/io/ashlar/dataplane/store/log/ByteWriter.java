@@ -19,7 +19,7 @@ final class ByteWriter {
         buffer = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             int capacity = Math.max(buffer.capacity() * 2, buffer.position() + bytes);
             buffer =
@@ -29,17 +29,17 @@ final class ByteWriter {
     }
 
     ByteWriter u8(int value) {
-        room(1).put((byte) value);
+        ensureCapacity(1).put((byte) value);
         return this;
     }
 
     ByteWriter u32(int value) {
-        room(4).putInt(value);
+        ensureCapacity(4).putInt(value);
         return this;
     }
 
     ByteWriter u64(long value) {
-        room(8).putLong(value);
+        ensureCapacity(8).putLong(value);
         return this;
     }
 
@@ -55,13 +55,13 @@ final class ByteWriter {
     /** Length as u32, then the bytes. */
     ByteWriter bytes(byte[] value) {
         u32(value.length);
-        room(value.length).put(value);
+        ensureCapacity(value.length).put(value);
         return this;
     }
 
     /** All that remains in {@code value}. */
     ByteWriter put(ByteBuffer value) {
-        room(value.remaining()).put(value);
+        ensureCapacity(value.remaining()).put(value);
         return this;
     }
 

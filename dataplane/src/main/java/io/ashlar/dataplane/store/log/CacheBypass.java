@@ -41,7 +41,7 @@ final class CacheBypass {
     }
 
     /** The batch has one more change, with so many bytes of blocks. */
-    void gathered(MirrorId mirror, int bytes) {
+    void recordAppend(MirrorId mirror, int bytes) {
         if (bytes >= LONG_RECORD_BYTES
                 && unread.merge(mirror, (long) bytes, Long::sum) > STREAM_BYTES) {
             bulkBytes += bytes;
@@ -49,7 +49,7 @@ final class CacheBypass {
     }
 
     /** Whether the batch, of so many bytes in all, goes past the cache; the next one begins. */
-    boolean takes(int batchBytes) {
+    boolean bypasses(int batchBytes) {
         boolean bulk = bulkBytes >= batchBytes - batchBytes / 8;
         bulkBytes = 0;
         if (bulk && batchBytes >= LARGE_BATCH_BYTES) {

@@ -57,7 +57,7 @@ final class Checkpoint {
         position = tail.position();
         live = device.segments.liveBlocks();
         for (MirrorState mirror : device.mirrors.values()) {
-            subjects.add(new Subject(mirror.image(), List.copyOf(mirror.past.maps())));
+            subjects.add(new Subject(mirror.image(), List.copyOf(mirror.versions.maps())));
         }
         for (BlockMap map : device.dropped) {
             // Its blocks count as live until they are given up, after a crash, too.
@@ -101,7 +101,7 @@ final class Checkpoint {
             return;
         }
         for (int number : record.changedPages()) {
-            for (BlockMap map : mirror.past.maps()) {
+            for (BlockMap map : mirror.versions.maps()) {
                 MapPage page = map.loaded(number);
                 if (page != null) {
                     store(page);

@@ -27,7 +27,7 @@ final class Cleaner {
     private static final long FETCH_COST = 64 << 10;
 
     /** What is left of a segment and less than this is not worth a record of its own. */
-    private static final long SMALL_REST = 64 << 10;
+    private static final long MIN_SPLIT_BYTES = 64 << 10;
 
     private final Device device;
     private final LogTail tail;
@@ -107,7 +107,7 @@ final class Cleaner {
         long start = device.segments.start(segment);
         SegmentReader reader =
                 new SegmentReader(
-                        device.legible,
+                        device.readable,
                         start + device.segments.segmentBytes(),
                         device.segments.salt(segment));
         long generation = device.segments.generation(segment);
@@ -161,20 +161,20 @@ final class Cleaner {
         }
         long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
         if (record.type().isOfMap()) {
-            BlockMap map = mirror.past.map(record.layer());
+            BlockMap map = mirror.versions.map(record.layer());
             if (map != null) {
-                storeAnew(map, record, payloadAt);
+                markForRewrite(map, record, payloadAt);
             }
             return 0;
         }
-        if (isTail(mirror, record, at) && reader.payloadIsWhole(frame, at)) {
+        if (isTail(mirror, record, at) && reader.payloadIsIntact(frame, at)) {
             return moveChange(mirror, frame, payloadAt);
         }
         return moveBlocks(mirror, record, payloadAt);
     }
 
     /** What a map or its index still finds here the next checkpoint stores elsewhere. */
-    private void storeAnew(BlockMap map, LogRecord record, long payloadAt) {
+    private void markForRewrite(BlockMap map, LogRecord record, long payloadAt) {
         int number = (int) record.first();
         if (record.type() == RecordType.MAP_INDEX) {
             MapRoot.IndexPart part = map.index().part(number);
@@ -189,10 +189,10 @@ final class Cleaner {
             return;
         }
         if (stored.at() == payloadAt) {
-            map.storeAnew(number);
+            map.markForRewrite(number);
             appender.changed();
         } else if (stored.changesAt() == payloadAt) {
-            map.storeChangesAnew(number);
+            map.markChangesForRewrite(number);
             appender.changed();
         }
     }
@@ -210,7 +210,7 @@ final class Cleaner {
             throws IOException {
         LogRecord r = frame.record();
         byte[] payload = new byte[frame.payloadBytes()];
-        if (device.legible.read(ByteBuffer.wrap(payload), payloadAt) < payload.length) {
+        if (device.readable.read(ByteBuffer.wrap(payload), payloadAt) < payload.length) {
             return moveBlocks(mirror, r, payloadAt);
         }
         appender.append(
@@ -261,11 +261,11 @@ final class Cleaner {
         for (int i = from; i < to; i++) {
             int index = BlockMap.indexOf(blocks[i]);
             long at = payloadAt + ((long) i << Blocks.SHIFT);
-            MapPage page = mirror.past.named(blocks[i], at);
+            MapPage page = mirror.versions.pagePointingTo(blocks[i], at);
             if (page == null) {
                 continue;
             }
-            if (device.legible.read(ByteBuffer.wrap(block), at) < Blocks.SIZE) {
+            if (device.readable.read(ByteBuffer.wrap(block), at) < Blocks.SIZE) {
                 continue; // stays where it is, and with it the segment: it may yet be read
             }
             boolean whole = Checksum.ofBlock(block, 0) == page.checksum(index);
@@ -285,7 +285,9 @@ final class Cleaner {
 
     private boolean fillsSegment(int bodyBytes, int payloadBytes) {
         long more = tail.paddedBytes(bodyBytes + BlockEntry.BYTES, payloadBytes + Blocks.SIZE);
-        return bodyBytes > 0 && tail.left() >= SMALL_REST && more > tail.left();
+        return bodyBytes > 0
+                && tail.remainingBytes() >= MIN_SPLIT_BYTES
+                && more > tail.remainingBytes();
     }
 
     private long relocate(MirrorState mirror, int page, ByteBuffer body, ByteBuffer payload)

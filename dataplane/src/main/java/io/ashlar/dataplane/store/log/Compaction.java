@@ -5,8 +5,8 @@ import java.util.OptionalInt;
 import java.util.function.IntSupplier;
 
 /**
- * Moves what is live to the front of the log, so that its end can be cut off ({@link Surplus}). It
- * works while no client asks, and a run has a bounded number of rounds: it ends whatever the
+ * Moves what is live to the front of the log, so that its end can be cut off ({@link LogShrinker}).
+ * It works while no client asks, and a run has a bounded number of rounds: it ends whatever the
  * segments hold.
  */
 final class Compaction {
@@ -14,22 +14,22 @@ final class Compaction {
     /** A client's request waits for one step at most. */
     private static final long STEP_BYTES = 128 << 10;
 
-    private static final int STEPS_A_SECOND = 256;
+    private static final int STEPS_PER_SECOND = 256;
 
     /** A segment may be emptied twice, each time with a checkpoint and a new place for the tail. */
-    private static final int ROUNDS_A_SEGMENT = 6;
+    private static final int ROUNDS_PER_SEGMENT = 6;
 
     /** The front has twice the room of what is live, so some of its segments are emptier. */
-    private static final double FULL_IN_FRONT = 0.6;
+    private static final double MAX_FRONT_UTILIZATION = 0.6;
 
     /** What one segment holds may reach into two. */
     private static final int FREE_IN_FRONT = 2;
 
-    private static final int EMPTIED_A_CHECKPOINT = 8;
+    private static final int EMPTIED_PER_CHECKPOINT = 8;
 
     private final Segments segments;
     private final LogTail tail;
-    private final Space space;
+    private final SpacePolicy space;
     private final Cleaner cleaner;
 
     /** Left of this run; 0 if there is none. */
@@ -38,7 +38,7 @@ final class Compaction {
     /** Left of this second. */
     private int steps;
 
-    Compaction(Segments segments, LogTail tail, Space space, Cleaner cleaner) {
+    Compaction(Segments segments, LogTail tail, SpacePolicy space, Cleaner cleaner) {
         this.segments = segments;
         this.tail = tail;
         this.space = space;
@@ -46,7 +46,7 @@ final class Compaction {
     }
 
     void begin() {
-        rounds = ROUNDS_A_SEGMENT * (segments.usedUpTo() + 1L);
+        rounds = ROUNDS_PER_SEGMENT * (segments.usedUpTo() + 1L);
     }
 
     boolean running() {
@@ -55,7 +55,7 @@ final class Compaction {
 
     /** Another second begins. */
     void resume() {
-        steps = STEPS_A_SECOND;
+        steps = STEPS_PER_SECOND;
     }
 
     /** A client asks: the rest of this second is its. */
@@ -85,13 +85,13 @@ final class Compaction {
         rounds--;
         int front = space.front();
         int free = segments.freeBefore(front);
-        if (!tail.settled() || (tail.segment() >= front && free > 0)) {
-            tail.moveOn();
+        if (!tail.hasDurableRecord() || (tail.segment() >= front && free > 0)) {
+            tail.moveToLowestFree();
             return true;
         }
         int emptied = freeable.getAsInt();
-        OptionalInt last = cleaner.last(front, space.mayEmpty());
-        if (last.isPresent() && free >= FREE_IN_FRONT && emptied < EMPTIED_A_CHECKPOINT) {
+        OptionalInt last = cleaner.last(front, space.maxVictimUtilization());
+        if (last.isPresent() && free >= FREE_IN_FRONT && emptied < EMPTIED_PER_CHECKPOINT) {
             cleaner.begin(last.getAsInt());
             return false;
         }
@@ -99,7 +99,7 @@ final class Compaction {
             return true;
         }
         boolean done = last.isEmpty() && tail.segment() < front;
-        if (done || !cleaner.pick(Math.min(FULL_IN_FRONT, space.mayEmpty()))) {
+        if (done || !cleaner.pick(Math.min(MAX_FRONT_UTILIZATION, space.maxVictimUtilization()))) {
             rounds = 0;
         }
         return false;

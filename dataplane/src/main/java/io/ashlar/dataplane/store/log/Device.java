@@ -15,18 +15,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An open device: its files and what is in memory of them. Owned by one thread; what {@link
- * QuickReads} sees of it from others, and why it may, is said there.
+ * FastPathReads} sees of it from others, and why it may, is said there.
  */
 final class Device implements AutoCloseable {
-
-    
 
     final Superblock superblock;
     final DeviceFiles files;
     final DeviceFile log;
 
     /** What can be read of the log. */
-    final ByteSource legible;
+    final ByteSource readable;
 
     /** What the page cache has of it; null where this system cannot tell. */
     final @Nullable CachedBytes cached;
@@ -34,10 +32,10 @@ final class Device implements AutoCloseable {
     final DeviceFile mark;
     final TwinFile table;
     final TwinFile root;
-    final PageCache cache;
+    final MapPageCache cache;
 
     /** Of the maps of all mirrors. */
-    final MapStamp stamp = new MapStamp();
+    final MapSeqLock stamp = new MapSeqLock();
 
     final PendingByMirror pendingByMirror = new PendingByMirror();
     final Segments segments;
@@ -47,12 +45,12 @@ final class Device implements AutoCloseable {
     final ArrayDeque<BlockMap> dropped = new ArrayDeque<>();
 
     /** Where old versions are yet to be looked at that snapshots may need no more. */
-    final LinkedHashSet<Past> untidy = new LinkedHashSet<>();
+    final LinkedHashSet<SnapshotVersions> needingPrune = new LinkedHashSet<>();
 
     /** Of table and root: {@link DeviceTable#SNAPSHOTS} once the log may hold records of them. */
     int version = DeviceTable.VERSION;
 
-    final CacheLife life;
+    final PageCacheIdentity cacheIdentity;
 
     Device(
             Superblock superblock,
@@ -61,26 +59,26 @@ final class Device implements AutoCloseable {
             DeviceFile mark,
             TwinFile table,
             TwinFile root,
-            CacheLife life,
+            PageCacheIdentity cacheIdentity,
             int mapPages) {
         this.superblock = superblock;
         this.files = files;
         this.log = log;
-        this.legible = log.legible();
+        this.readable = log.legible();
         this.cached = log.cached(superblock.capacity()).orElse(null);
         this.mark = mark;
         this.table = table;
         this.root = root;
-        this.cache = new PageCache(mapPages);
+        this.cache = new MapPageCache(mapPages);
         this.segments = new Segments(superblock);
-        this.life = life;
+        this.cacheIdentity = cacheIdentity;
     }
 
     /** The table as it is to be now. */
     DeviceTable table(boolean clean, boolean syncFailed, long end) {
         List<MirrorRow> rows = new ArrayList<>();
         mirrors.values().forEach(mirror -> rows.add(mirror.row));
-        return new DeviceTable(life, clean, syncFailed, end, rows);
+        return new DeviceTable(cacheIdentity, clean, syncFailed, end, rows);
     }
 
     @Override

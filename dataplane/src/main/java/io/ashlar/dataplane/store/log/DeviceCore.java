@@ -41,66 +41,67 @@ final class DeviceCore {
 
     private final Device device;
     private final LogTail tail;
-    private final Space space;
+    private final SpacePolicy space;
     private final SpaceReservation reservation;
     private final Durability durability;
     private final Checkpoint checkpoint;
     private final Appender appender;
     private final Housekeeping housekeeping;
-    private final Surplus surplus;
+    private final LogShrinker shrinker;
     private final Reads reads;
     private final TailReads tailReads;
-    private final LongWork work = new LongWork();
+    private final IncrementalJobs work = new IncrementalJobs();
     private final List<StoredMirror> recovered;
 
     private final List<Consumer<StoreAnswer>> appended = new ArrayList<>();
     private final ArrayDeque<Parked> parked = new ArrayDeque<>();
     private volatile Optional<StoreAnswer.Failed> failure = Optional.empty();
-    private boolean noted;
+    private boolean failureRecorded;
     private final AtomicLong logBytes = new AtomicLong();
-    private volatile long roomBytes;
+    private volatile long availableBytes;
 
     private record Parked(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply) {}
 
     DeviceCore(
             Recovery.Opened opened,
-            Surroundings surroundings,
+            DeviceEnvironment environment,
             LogOptions options,
-            Errands errands) {
+            IoTaskRunner ioTasks) {
         this.device = opened.device();
         this.tail =
                 new LogTail(
                         device,
-                        surroundings.salts(),
+                        environment.salts(),
                         options.batchBytes(),
                         options.aheadBytes(),
                         options.directWrites(),
                         opened.end());
-        if (opened.goesOnAt() != 0) {
-            tail.goOn(opened.goesOnAt());
+        if (opened.resumeAt() != 0) {
+            tail.resumeAt(opened.resumeAt());
         }
-        this.space = new Space(device.segments, tail, device.cache);
-        this.reservation = new SpaceReservation(device.log, device.segments, space::ahead);
-        this.durability = new Durability(device, tail, errands, options.dirtyBytes());
+        this.space = new SpacePolicy(device.segments, tail, device.cache);
+        this.reservation =
+                new SpaceReservation(device.log, device.segments, space::segmentsToPreallocate);
+        this.durability = new Durability(device, tail, ioTasks, options.dirtyBytes());
         this.checkpoint = new Checkpoint(device, tail, durability);
         this.appender = new Appender(tail, checkpoint);
         this.housekeeping =
                 new Housekeeping(
                         device, tail, space, checkpoint, appender, options.checkpointBytes());
-        this.surplus =
-                new Surplus(
+        this.shrinker =
+                new LogShrinker(
                         device, tail, space, reservation, durability, housekeeping.compaction());
-        this.reads = new Reads(device, tail, errands);
+        this.reads = new Reads(device, tail, ioTasks);
         this.tailReads = new TailReads(device);
         this.recovered = device.mirrors.values().stream().map(MirrorState::stored).toList();
         space.keepHeadroom(device.log);
-        this.roomBytes = space.roomBytes();
-        device.mirrors.values().forEach(device.pendingByMirror::came);
+        this.availableBytes = space.availableBytes();
+        device.mirrors.values().forEach(device.pendingByMirror::added);
     }
 
     /** Reads that need not pass by here. */
-    QuickReads quickReads(DiskReads disk, QuickReads.Otherwise otherwise) {
-        return new QuickReads(device, tail, () -> failure.isPresent(), disk, otherwise);
+    FastPathReads fastPathReads(DiskReads disk, FastPathReads.Fallback fallback) {
+        return new FastPathReads(device, tail, () -> failure.isPresent(), disk, fallback);
     }
 
     Superblock superblock() {
@@ -121,7 +122,7 @@ final class DeviceCore {
         return new DeviceUse(
                 device.superblock.capacity(),
                 device.segments.liveBytes(),
-                roomBytes,
+                availableBytes,
                 logBytes(),
                 housekeeping.cleanedBytes(),
                 durability.syncs());
@@ -138,8 +139,8 @@ final class DeviceCore {
     }
 
     /** As of the last flush (see {@code DeviceStore}); from any thread. */
-    long roomBytes() {
-        return roomBytes;
+    long availableBytes() {
+        return availableBytes;
     }
 
     /** Why the device failed, if it did; from any thread. */
@@ -157,7 +158,7 @@ final class DeviceCore {
         try {
             if (failure.isEmpty()) {
                 tail.awaitQueued();
-                surplus.tick();
+                shrinker.tick();
             }
         } catch (IOException e) {
             fail(e);
@@ -170,32 +171,32 @@ final class DeviceCore {
             housekeeping.compaction().pause();
         }
         if (parked.isEmpty() || failure.isPresent()) {
-            ask(new Parked(id, request, reply));
+            dispatch(new Parked(id, request, reply));
         } else {
             parked.add(new Parked(id, request, reply)); // all in order behind the one that waits
         }
     }
 
-    private void ask(Parked asked) {
+    private void dispatch(Parked pending) {
         try {
             if (failure.isEmpty()) {
-                answer(asked.id, asked.request, asked.reply);
+                answer(pending.id, pending.request, pending.reply);
                 return;
             }
         } catch (OutOfMemoryError e) {
-            if (changesNothing(asked.request)) {
+            if (isReadOnly(pending.request)) {
                 LOG.error("device {}: a read is refused", device.superblock.device(), e);
-                asked.reply.accept(NO_MEMORY);
+                pending.reply.accept(NO_MEMORY);
                 return;
             }
             fail(e);
         } catch (IOException | RuntimeException e) {
             fail(e);
         }
-        failure.ifPresent(asked.reply);
+        failure.ifPresent(pending.reply);
     }
 
-    private static boolean changesNothing(StoreRequest request) {
+    private static boolean isReadOnly(StoreRequest request) {
         return switch (request) {
             case StoreRequest.Read _,
                     StoreRequest.ReadAsOf _,
@@ -253,20 +254,20 @@ final class DeviceCore {
                 }
             }
             case StoreRequest.ListChanged(long after) ->
-                    work.begin(new ChangedWalk(mirror, after, () -> present(mirror), reply));
+                    work.begin(new ChangedBlocksScan(mirror, after, () -> present(mirror), reply));
             case StoreRequest.Survey(BlockRange range) -> {
                 if (within(mirror, range, reply)) {
                     reply.accept(new StoreAnswer.Kinds(mirror.map.kinds(range)));
                 }
             }
             case StoreRequest.ReadAsOf(Cut cut, BlockRange range) -> {
-                if (within(mirror, range, reply) && has(mirror, cut, range, reply)) {
+                if (within(mirror, range, reply) && hasSnapshot(mirror, cut, range, reply)) {
                     reads.asOf(mirror, cut, range, reply);
                 }
             }
             case StoreRequest.SurveyAsOf(Cut cut, BlockRange range) -> {
-                if (within(mirror, range, reply) && has(mirror, cut, range, reply)) {
-                    mirror.past
+                if (within(mirror, range, reply) && hasSnapshot(mirror, cut, range, reply)) {
+                    mirror.versions
                             .kinds(cut, range)
                             .ifPresentOrElse(
                                     kinds -> reply.accept(new StoreAnswer.Kinds(kinds)),
@@ -279,13 +280,14 @@ final class DeviceCore {
             }
             case StoreRequest.ListSince list -> {
                 if (within(mirror, list.range(), reply)) {
-                    BooleanSupplier has = () -> has(mirror, list.cut(), list.range(), reply);
-                    work.begin(new SinceWalk(mirror, list, has, reply));
+                    BooleanSupplier has =
+                            () -> hasSnapshot(mirror, list.cut(), list.range(), reply);
+                    work.begin(new SnapshotDiffScan(mirror, list, has, reply));
                 }
             }
             case StoreRequest.ListCuts _ -> {
-                long next = Segments.blocksOf(mirror.past.cost()) << Blocks.SHIFT;
-                reply.accept(new StoreAnswer.Cuts(mirror.past.cuts(), next));
+                long next = Segments.blocksOf(mirror.versions.cost()) << Blocks.SHIFT;
+                reply.accept(new StoreAnswer.Cuts(mirror.versions.cuts(), next));
             }
             case StoreRequest.KeepSnapshots keep -> keep(mirror, keep, reply);
             case StoreRequest.ReadImage(int page, long[] mask) -> {
@@ -311,7 +313,7 @@ final class DeviceCore {
             MirrorRow row = new MirrorRow(id, label, Standing.NEW, tail.number());
             MirrorState mirror = new MirrorState(row, device);
             device.mirrors.put(id, mirror);
-            device.pendingByMirror.came(mirror);
+            device.pendingByMirror.added(mirror);
             durability.tableChanged();
             durability.await(reply);
         } else {
@@ -358,13 +360,13 @@ final class DeviceCore {
     /** Gone at once and durably; its space comes back little by little. */
     private void drop(MirrorState mirror, Consumer<StoreAnswer> reply) throws IOException {
         device.mirrors.remove(mirror.row.id());
-        device.pendingByMirror.went(mirror.row.id());
+        device.pendingByMirror.removed(mirror.row.id());
         expectReads(mirror.row.id(), true); // as of any mirror that is not known
         mirror.tail.restart(1);
         durability.tableChanged();
         durability.await(reply);
-        mirror.past.end();
-        mirror.past.maps().forEach(housekeeping::clear);
+        mirror.versions.end();
+        mirror.versions.maps().forEach(housekeeping::clear);
     }
 
     private void persist(MirrorState mirror, Standing standing, Consumer<StoreAnswer> reply) {
@@ -385,83 +387,86 @@ final class DeviceCore {
 
     private void append(MirrorState mirror, JournalRecord record, Consumer<StoreAnswer> reply)
             throws IOException {
-        Optional<String> objection = Admission.objection(mirror, record);
-        if (objection.isPresent()) {
-            refuse(reply, ErrorCode.INVALID, objection.get());
+        Optional<String> rejection = AppendRules.rejection(mirror, record);
+        if (rejection.isPresent()) {
+            refuse(reply, ErrorCode.INVALID, rejection.get());
             return;
         }
-        if (Admission.superseded(mirror, record)) {
+        if (AppendRules.superseded(mirror, record)) {
             appended.add(reply); // not ahead of what it was submitted behind
             return;
         }
-        long aside = Math.min(Admission.pagesToCome(mirror, record), space.roomPages());
-        Draft draft = Draft.of(mirror, record, (int) aside);
-        long grows = Admission.grows(mirror, record, padded(draft));
-        append(mirror, new StoreRequest.Append(record), draft, grows, reply);
+        long reservedPages =
+                Math.min(AppendRules.pagesToReserve(mirror, record), space.availablePages());
+        PendingRecord pendingRecord = PendingRecord.of(mirror, record, (int) reservedPages);
+        long liveBytesAdded = AppendRules.liveBytesAdded(mirror, record, padded(pendingRecord));
+        append(mirror, new StoreRequest.Append(record), pendingRecord, liveBytesAdded, reply);
     }
 
     private void keep(
             MirrorState mirror, StoreRequest.KeepSnapshots keep, Consumer<StoreAnswer> reply)
             throws IOException {
-        List<Cut> kept = mirror.past.without(keep.keep(), keep.known());
-        if (kept.size() == mirror.past.cuts().size()) {
+        List<Cut> kept = mirror.versions.without(keep.keep(), keep.known());
+        if (kept.size() == mirror.versions.cuts().size()) {
             reply.accept(DONE);
         } else {
-            append(mirror, keep, Draft.keep(mirror.row.owner(), kept), 0, reply);
+            append(mirror, keep, PendingRecord.keep(mirror.row.owner(), kept), 0, reply);
         }
     }
 
-    private long padded(Draft draft) {
-        return tail.paddedBytes(draft.record().body().length, draft.payload().length);
+    private long padded(PendingRecord pendingRecord) {
+        return tail.paddedBytes(
+                pendingRecord.record().body().length, pendingRecord.payload().length);
     }
 
     private void append(
             MirrorState mirror,
             StoreRequest request,
-            Draft draft,
-            long grows,
+            PendingRecord pendingRecord,
+            long liveBytesAdded,
             Consumer<StoreAnswer> reply)
             throws IOException {
-        reservation.keepUp();
-        long bytes = padded(draft);
-        boolean room = space.hasRoom(draft.record().type(), grows);
+        reservation.extendUnlessScarce();
+        long bytes = padded(pendingRecord);
+        boolean admitted = space.admits(pendingRecord.record().type(), liveBytesAdded);
         // What dropped mirrors and snapshots held is given up little by little: till then it
         // counts.
-        boolean giving = housekeeping.giving() && draft.record().type() == RecordType.WRITE;
-        boolean soon = room ? device.cache.full() : giving;
+        boolean reclaiming =
+                housekeeping.reclaiming() && pendingRecord.record().type() == RecordType.WRITE;
+        boolean mustWait = admitted ? device.cache.full() : reclaiming;
         if (bytes > tail.maxRecordBytes()) {
             refuse(reply, ErrorCode.INVALID, "a change of " + bytes + " bytes fits no segment");
-        } else if (soon) {
+        } else if (mustWait) {
             parked.add(new Parked(mirror.row.id(), request, reply));
-        } else if (!room) {
-            full(reply);
-        } else if (space.fits(draft.record().type(), bytes)) {
-            if (draft.isOfSnapshots() && device.version < DeviceTable.SNAPSHOTS) {
+        } else if (!admitted) {
+            refuseAsFull(reply);
+        } else if (space.fits(pendingRecord.record().type(), bytes)) {
+            if (pendingRecord.needsSnapshotFormat() && device.version < DeviceTable.SNAPSHOTS) {
                 durability.expectSnapshots();
                 parked.add(new Parked(mirror.row.id(), request, reply));
                 return;
             }
-            appender.append(mirror, draft.record(), draft.payload());
+            appender.append(mirror, pendingRecord.record(), pendingRecord.payload());
             housekeeping.appended();
-            tail.bypass().gathered(mirror.row.id(), draft.payload().length);
-            surplus.written(draft.payload().length);
+            tail.bypass().recordAppend(mirror.row.id(), pendingRecord.payload().length);
+            shrinker.written(pendingRecord.payload().length);
             appended.add(reply);
-        } else if ((giving || space.couldFit(draft.record().type(), bytes))
+        } else if ((reclaiming || space.couldFit(pendingRecord.record().type(), bytes))
                 && housekeeping.mayGain()) {
             parked.add(new Parked(mirror.row.id(), request, reply));
         } else {
-            space.foundNone();
-            full(reply);
+            space.markStuck();
+            refuseAsFull(reply);
         }
     }
 
-    private void full(Consumer<StoreAnswer> reply) {
-        roomBytes = space.roomBytes();
+    private void refuseAsFull(Consumer<StoreAnswer> reply) {
+        availableBytes = space.availableBytes();
         refuse(reply, ErrorCode.NO_SPACE, "device " + device.superblock.device() + " is full");
     }
 
     private boolean within(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply) {
-        if (mirror.holds(range)) {
+        if (mirror.contains(range)) {
             return true;
         }
         refuse(reply, ErrorCode.INVALID, range + " is beyond mirror " + mirror.row.id());
@@ -469,10 +474,10 @@ final class DeviceCore {
     }
 
     /** A block that is stale may lack versions, whatever it says now. */
-    private boolean has(
+    private boolean hasSnapshot(
             MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply) {
         if (present(mirror)
-                && mirror.past.cuts().contains(cut)
+                && mirror.versions.cuts().contains(cut)
                 && !mirror.stale.intersects(range)) {
             return true;
         }
@@ -505,13 +510,13 @@ final class DeviceCore {
         }
     }
 
-    /** Whether somebody waits for a sync that {@link #goOn} will begin at once. */
+    /** Whether somebody waits for a sync that {@link #runBackgroundStep} will begin at once. */
     boolean awaitsSync() {
         return durability.awaited() && !busy();
     }
 
     /** After {@link #flush}: does a step of all long work, and begins a sync if one is due. */
-    void goOn() {
+    void runBackgroundStep() {
         if (failure.isPresent()) {
             return;
         }
@@ -526,7 +531,7 @@ final class DeviceCore {
             written += tail.takeWritten();
             logBytes.addAndGet(written);
             device.cache.trim();
-            roomBytes = space.roomBytes();
+            availableBytes = space.availableBytes();
             durability.start(written);
         } catch (IOException | UncheckedIOException e) {
             fail(e);
@@ -535,24 +540,28 @@ final class DeviceCore {
 
     private void answerAppended() throws IOException {
         tail.flush();
-        roomBytes = space.roomBytes(); // who hears of the append is to see what is left behind it
+        availableBytes =
+                space.availableBytes(); // who hears of the append is to see what is left behind it
         appended.forEach(reply -> reply.accept(DONE));
         appended.clear();
     }
 
-    /** Whether another {@link #goOn} would find something to do without any new request. */
+    /**
+     * Whether another {@link #runBackgroundStep} would find something to do without any new
+     * request.
+     */
     boolean busy() {
         return failure.isEmpty()
-                && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsErrand()));
+                && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsIoTask()));
     }
 
-    /** Whether the next {@link #goOn} has no long work, and nothing to clean. */
-    boolean atEase() {
+    /** Whether the next {@link #runBackgroundStep} has no long work, and nothing to clean. */
+    boolean isIdle() {
         return !busy() && parked.isEmpty() && !space.isShort();
     }
 
     /** Whether requests wait for something that is written meanwhile. */
-    private boolean awaitsErrand() {
+    private boolean awaitsIoTask() {
         return durability.expectsSnapshots() ? durability.running() : checkpoint.running();
     }
 
@@ -562,21 +571,21 @@ final class DeviceCore {
     }
 
     /** An errand was run. */
-    void end(Errand errand) {
-        failure.ifPresentOrElse(errand::failed, errand::done);
-        note();
+    void end(IoTask task) {
+        failure.ifPresentOrElse(task::failed, task::done);
+        recordFailure();
     }
 
     /** An errand was tried. */
-    void endWith(Errand errand, Throwable cause) {
-        if (cause instanceof OutOfMemoryError && errand.changesNothing() && failure.isEmpty()) {
+    void endWithError(IoTask task, Throwable cause) {
+        if (cause instanceof OutOfMemoryError && task.isReadOnly() && failure.isEmpty()) {
             LOG.error("device {}: a read is given up", device.superblock.device(), cause);
-            errand.failed(NO_MEMORY);
+            task.failed(NO_MEMORY);
             return;
         }
         fail(cause);
-        failure.ifPresent(errand::failed);
-        note();
+        failure.ifPresent(task::failed);
+        recordFailure();
     }
 
     /** The device failed: answers all that waits. */
@@ -596,13 +605,13 @@ final class DeviceCore {
         work.fail(failed);
         parked.forEach(waiting -> waiting.reply.accept(failed));
         parked.clear();
-        note();
+        recordFailure();
     }
 
     /** Tries to tell the next start that what was not synced may be gone. */
-    private void note() {
-        if (failure.isPresent() && !noted && !durability.running()) {
-            noted = true;
+    private void recordFailure() {
+        if (failure.isPresent() && !failureRecorded && !durability.running()) {
+            failureRecorded = true;
             try {
                 device.table.replace(device.table(false, true, 0).encode(), device.version);
             } catch (IOException | RuntimeException e) {

@@ -171,7 +171,8 @@ public final class DeviceFormat {
             segmentBytes /= 2;
         }
         try (DirectoryFiles files = DirectoryFiles.hold(directory)) {
-            warnOfMoreThan(Files.getFileStore(directory).getUsableSpace(), directory, capacity);
+            warnIfOvercommitted(
+                    Files.getFileStore(directory).getUsableSpace(), directory, capacity);
             format(files, new Superblock(device, cluster, capacity.bytes(), segmentBytes, UNIT));
         } catch (IOException e) {
             throw new StorageException(
@@ -182,7 +183,7 @@ public final class DeviceFormat {
     }
 
     /** Thin disks grow; on others a file system that is full before the device makes it fail. */
-    private static void warnOfMoreThan(long free, Path directory, ByteSize capacity) {
+    private static void warnIfOvercommitted(long free, Path directory, ByteSize capacity) {
         if (capacity.bytes() > free) {
             LOG.warn(
                     "device {} is to hold {} and its file system has {} free: see to it that it"

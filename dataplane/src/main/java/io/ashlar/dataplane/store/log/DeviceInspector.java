@@ -60,7 +60,7 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     static DeviceInspector open(DeviceFiles files) throws IOException {
-        return new DeviceInspector(Recovery.look(files, OPTIONS));
+        return new DeviceInspector(Recovery.inspect(files, OPTIONS));
     }
 
     /** Which device it is. */
@@ -86,7 +86,7 @@ public final class DeviceInspector implements AutoCloseable {
      */
     public List<StoredMirror> mirrors(Path directory) {
         try {
-            boolean suspect = found.mayLackWrites(CacheLife.of(directory));
+            boolean suspect = found.mayLackWrites(PageCacheIdentity.of(directory));
             return device.mirrors.values().stream()
                     .map(MirrorState::stored)
                     .map(mirror -> suspect ? mirror.asSuspect() : mirror)
@@ -108,7 +108,7 @@ public final class DeviceInspector implements AutoCloseable {
                 found.end().number(),
                 found.synced(),
                 found.table().clean(),
-                found.table().life().bootId(),
+                found.table().cacheIdentity().bootId(),
                 found.table().syncFailed(),
                 counts);
     }
@@ -132,7 +132,7 @@ public final class DeviceInspector implements AutoCloseable {
 
     private long old(MirrorState mirror) {
         long old = 0;
-        for (BlockMap layer : mirror.past.maps().subList(1, mirror.past.maps().size())) {
+        for (BlockMap layer : mirror.versions.maps().subList(1, mirror.versions.maps().size())) {
             for (int p = 0; p < layer.pages(); p++) {
                 MapPage page = layer.page(p);
                 for (int i = 0; i < Blocks.PER_PAGE; i++) {
@@ -152,7 +152,7 @@ public final class DeviceInspector implements AutoCloseable {
         List<BadBlock> bad = new ArrayList<>();
         for (MirrorState mirror : device.mirrors.values()) {
             for (int p = 0; p < mirror.map.pages(); p++) {
-                for (BlockMap map : mirror.past.maps()) {
+                for (BlockMap map : mirror.versions.maps()) {
                     readPage(map, p, bad);
                 }
             }
@@ -280,9 +280,9 @@ public final class DeviceInspector implements AutoCloseable {
                 continue; // the clone is larger
             }
             long first = (long) p * Blocks.PER_PAGE;
-            BlockRead read = new BlockRead(device.legible, Blocks.PER_PAGE);
+            BlockRead read = new BlockRead(device.readable, Blocks.PER_PAGE);
             for (int i = 0; i < Blocks.PER_PAGE; i++) {
-                MapPage page = mirror.past.asOf(first + i, cut.at().seq());
+                MapPage page = mirror.versions.asOf(first + i, cut.at().seq());
                 boolean found = wanted.contains(first + i) && written(page, i);
                 read.add(i, found ? page : mirror.map.empty(), i);
                 if (found) {
@@ -321,7 +321,7 @@ public final class DeviceInspector implements AutoCloseable {
 
     private BlockRead readPage(BlockMap map, int index, List<BadBlock> bad) {
         MapPage page = map.page(index);
-        BlockRead read = new BlockRead(device.legible, Blocks.PER_PAGE);
+        BlockRead read = new BlockRead(device.readable, Blocks.PER_PAGE);
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             read.add(i, page, i);
         }

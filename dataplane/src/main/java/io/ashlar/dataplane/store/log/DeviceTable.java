@@ -17,14 +17,18 @@ import java.util.Optional;
  * with their labels and standings. It lies apart from the log so that damage there never makes a
  * standing go back, and so that a full device still takes one.
  *
- * @param life of what was written since the device was last opened
+ * @param cacheIdentity of what was written since the device was last opened
  * @param clean whether it was closed in order
  * @param syncFailed whether a write or sync failed since mirrors were last marked suspect
  * @param end if clean, the number after the last record
  * @param rows one a mirror
  */
 record DeviceTable(
-        CacheLife life, boolean clean, boolean syncFailed, long end, List<MirrorRow> rows) {
+        PageCacheIdentity cacheIdentity,
+        boolean clean,
+        boolean syncFailed,
+        long end,
+        List<MirrorRow> rows) {
 
     static final String NAME = "table";
     static final int MAGIC = 0x54485341; // "ASHT"
@@ -41,20 +45,25 @@ record DeviceTable(
      */
     static final int SNAPSHOTS = 3;
 
-    static final DeviceTable EMPTY = new DeviceTable(CacheLife.UNKNOWN, true, false, 1, List.of());
+    static final DeviceTable EMPTY =
+            new DeviceTable(PageCacheIdentity.UNKNOWN, true, false, 1, List.of());
 
     DeviceTable {
         rows = List.copyOf(rows);
     }
 
     /** Whether writes may be gone that were not synced when the device was left. */
-    boolean mayLackWrites(CacheLife now) {
-        return !clean && now.mayLackWhatWasWrittenIn(life);
+    boolean mayLackWrites(PageCacheIdentity now) {
+        return !clean && now.mayHaveLostWritesOf(cacheIdentity);
     }
 
     byte[] encode() {
         ByteWriter to = new ByteWriter();
-        to.text(life.bootId()).u8(clean ? 1 : 0).u8(syncFailed ? 1 : 0).u64(end).u32(rows.size());
+        to.text(cacheIdentity.bootId())
+                .u8(clean ? 1 : 0)
+                .u8(syncFailed ? 1 : 0)
+                .u64(end)
+                .u32(rows.size());
         rows.forEach(row -> row.encode(to));
         // Software that does not know what follows does not read as far.
         List<MirrorRow> encrypted =
@@ -62,8 +71,8 @@ record DeviceTable(
         List<MirrorRow> withLineage =
                 rows.stream().filter(row -> row.label().lineage().isPresent()).toList();
         boolean lists = !encrypted.isEmpty() || !withLineage.isEmpty();
-        if (!life.mount().isEmpty() || lists) {
-            to.text(life.mount());
+        if (!cacheIdentity.mount().isEmpty() || lists) {
+            to.text(cacheIdentity.mount());
         }
         if (lists) {
             to.u32(encrypted.size());
@@ -135,6 +144,6 @@ record DeviceTable(
                         row.label()
                                 .with(Optional.ofNullable(keys.get(row.id())))
                                 .withLineage(Optional.ofNullable(lineages.get(row.id())))));
-        return new DeviceTable(new CacheLife(bootId, mount), clean, syncFailed, end, rows);
+        return new DeviceTable(new PageCacheIdentity(bootId, mount), clean, syncFailed, end, rows);
     }
 }

@@ -19,16 +19,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The threads of a device: one that owns its state, one that syncs, a few that read. Short reads
- * pass them by where they can ({@link QuickReads}). The owner takes all that waits, at most a
+ * pass them by where they can ({@link FastPathReads}). The owner takes all that waits, at most a
  * bound, does it, and flushes once: the more comes in, the more shares a write. While it sleeps, a
  * {@link Lender} may take a light turn in its place.
  */
-final class DeviceThread implements Errands, AutoCloseable {
+final class DeviceThread implements IoTaskRunner, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceThread.class);
     private static final int BATCH = 256;
     private static final long TICK_NANOS = 1_000_000_000;
-    private static final long LAZY_NANOS = 20_000_000;
+    private static final long POLL_NANOS = 20_000_000;
 
     /** Longer than a read from the page cache, shorter than one from any disk. */
     private static final long QUICK_READ_NANOS = 12_000;
@@ -52,19 +52,19 @@ final class DeviceThread implements Errands, AutoCloseable {
     private final Inbox<Task> tasks = new Inbox<>();
     private final Object gate = new Object();
     private final List<Task> batch = new ArrayList<>(BATCH);
-    private final Pace readPace = new Pace();
-    private final Pace writePace = new Pace();
-    private final Pace syncPace = new Pace();
+    private final MovingAverage readLatency = new MovingAverage();
+    private final MovingAverage writeLatency = new MovingAverage();
+    private final MovingAverage syncLatency = new MovingAverage();
     private final ExecutorService syncs;
     private final ExecutorService reads;
     private final String name;
     private long tickedAt = System.nanoTime();
-    private int errands;
+    private int tasksInFlight;
     private boolean closing;
     private boolean accepting = true;
     private final DeviceCore core;
     private final DiskReads disk;
-    private final QuickReads quick;
+    private final FastPathReads fastPath;
     private final PendingByMirror pendingByMirror;
     private final Thread thread;
     private final Completions completions = new Completions();
@@ -73,12 +73,12 @@ final class DeviceThread implements Errands, AutoCloseable {
     private final ReentrantLock owner = new ReentrantLock();
 
     /** A hint: a lost update among threads has one turn taken by the wrong one. */
-    private volatile Load load = Load.NONE;
+    private volatile BatchLoad load = BatchLoad.NONE;
 
     private boolean ownerHasTime;
 
     /** Begins to run a device that was just opened. */
-    DeviceThread(Recovery.Opened opened, Surroundings surroundings, LogOptions options) {
+    DeviceThread(Recovery.Opened opened, DeviceEnvironment environment, LogOptions options) {
         String device = opened.device().superblock.device().toString();
         this.name = "device-" + device.substring(0, 8);
         this.syncs =
@@ -88,10 +88,10 @@ final class DeviceThread implements Errands, AutoCloseable {
                 Executors.newFixedThreadPool(
                         options.readThreads(),
                         Thread.ofPlatform().name(name + "-read-", 0).factory());
-        this.core = new DeviceCore(opened, surroundings, options, this);
+        this.core = new DeviceCore(opened, environment, options, this);
         this.pendingByMirror = opened.device().pendingByMirror;
         this.disk = new DiskReads(name + "-disk", options.readThreads());
-        this.quick = core.quickReads(disk, this::queue);
+        this.fastPath = core.fastPathReads(disk, this::queue);
         this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
     }
 
@@ -106,13 +106,13 @@ final class DeviceThread implements Errands, AutoCloseable {
 
     /** The thread may sleep on until {@link #wake}. */
     void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        if (request instanceof StoreRequest.Read read && quick.take(mirror, read, reply)) {
+        if (request instanceof StoreRequest.Read read && fastPath.take(mirror, read, reply)) {
             return;
         }
         synchronized (gate) {
             if (accepting) {
                 Consumer<StoreAnswer> counted = pendingByMirror.counted(mirror, request, reply);
-                leave(mirror, request, counted);
+                enqueue(mirror, request, counted);
                 return;
             }
         }
@@ -120,7 +120,7 @@ final class DeviceThread implements Errands, AutoCloseable {
     }
 
     /** The same reply, run by {@code at} together with others. */
-    Consumer<StoreAnswer> runBy(Executor at, Consumer<StoreAnswer> reply) {
+    Consumer<StoreAnswer> deliverOn(Executor at, Consumer<StoreAnswer> reply) {
         return answer -> {
             completions.add(at, () -> reply.accept(answer));
             if (answer instanceof StoreAnswer.Failed && owner.isHeldByCurrentThread()) {
@@ -136,12 +136,12 @@ final class DeviceThread implements Errands, AutoCloseable {
     }
 
     private void queue(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        leave(mirror, request, reply);
+        enqueue(mirror, request, reply);
         tasks.wake();
     }
 
-    private void leave(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
-        tasks.leave(() -> core.submit(mirror, request, reply));
+    private void enqueue(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
+        tasks.enqueue(() -> core.submit(mirror, request, reply));
         load = load.and(request);
     }
 
@@ -166,13 +166,13 @@ final class DeviceThread implements Errands, AutoCloseable {
         if (tasks.isEmpty()) {
             return;
         }
-        Load next = load;
+        BatchLoad next = load;
         boolean hasTime = lender.hasTime();
         boolean isShort =
                 next.isLight()
-                        && writePace.below(QUICK_WRITE_NANOS)
-                        && (!next.syncs() || (hasTime && syncPace.below(QUICK_SYNC_NANOS)));
-        if (!isShort || !tasks.isAwaited() || !lender.lend(() -> borrowedTurn(hasTime))) {
+                        && writeLatency.isBelow(QUICK_WRITE_NANOS)
+                        && (!next.syncs() || (hasTime && syncLatency.isBelow(QUICK_SYNC_NANOS)));
+        if (!isShort || !tasks.isConsumerParked() || !lender.lend(() -> borrowedTurn(hasTime))) {
             wake();
         }
     }
@@ -183,11 +183,11 @@ final class DeviceThread implements Errands, AutoCloseable {
             return;
         }
         try {
-            if (!closing && core.atEase()) {
+            if (!closing && core.isIdle()) {
                 turn(hasTime, NOTHING);
             }
             if (closing || core.busy()) {
-                tasks.leave(NOTHING); // the device's thread goes on with it
+                tasks.enqueue(NOTHING); // the device's thread goes on with it
             }
         } finally {
             owner.unlock();
@@ -207,17 +207,17 @@ final class DeviceThread implements Errands, AutoCloseable {
 
     /** False once the device is closed, and nothing is left to do. */
     private boolean ownTurn() {
-        rest();
+        awaitWork();
         turn(/* hasTime= */ true, this::tick);
-        return !closing || errands > 0 || quick.busy() || core.busy() || !tasks.isEmpty();
+        return !closing || tasksInFlight > 0 || fastPath.busy() || core.busy() || !tasks.isEmpty();
     }
 
-    private void rest() {
+    private void awaitWork() {
         if (core.busy() || !tasks.isEmpty()) {
             return;
         }
         // Reads that end wake nobody: what they leave to do has time.
-        long nanos = errands > 0 || closing ? LAZY_NANOS : TICK_NANOS;
+        long nanos = tasksInFlight > 0 || closing ? POLL_NANOS : TICK_NANOS;
         owner.unlock();
         try {
             tasks.await(nanos);
@@ -239,32 +239,32 @@ final class DeviceThread implements Errands, AutoCloseable {
         try {
             write(afterRequests);
             // A sync on the spot is short: one packet then says that it is written and durable.
-            if (!core.awaitsSync() || !syncsOnTheSpot()) {
-                carryOut(completions::deliver);
+            if (!core.awaitsSync() || !syncsInline()) {
+                execute(completions::deliver);
             }
-            carryOut(core::goOn);
+            execute(core::runBackgroundStep);
         } finally {
             batch.clear();
-            carryOut(completions::deliver);
+            execute(completions::deliver);
         }
     }
 
     private void write(Task afterRequests) {
-        Load taken = load;
-        load = Load.NONE;
+        BatchLoad taken = load;
+        load = BatchLoad.NONE;
         long start = System.nanoTime();
         tasks.drainTo(batch, BATCH);
-        batch.forEach(this::carryOut);
-        carryOut(afterRequests);
+        batch.forEach(this::execute);
+        execute(afterRequests);
         completions.gather();
-        carryOut(core::flush);
+        execute(core::flush);
         if (taken.isLight() && taken.blocks() > 0) {
-            writePace.took(Math.max(0, System.nanoTime() - start - taken.blocks() * BLOCK_NANOS));
+            writeLatency.add(Math.max(0, System.nanoTime() - start - taken.blocks() * BLOCK_NANOS));
         }
     }
 
     /** If an invariant breaks nothing here is to be trusted any more, and nobody waits for it. */
-    private void carryOut(Task task) {
+    private void execute(Task task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
@@ -273,14 +273,14 @@ final class DeviceThread implements Errands, AutoCloseable {
     }
 
     private void beginClosing() {
-        quick.awaitLast();
+        fastPath.awaitLast();
         closing = true;
     }
 
     private void end() {
         syncs.shutdown();
         reads.shutdown();
-        quick.close();
+        fastPath.close();
         try {
             core.close();
         } catch (IOException e) {
@@ -290,54 +290,54 @@ final class DeviceThread implements Errands, AutoCloseable {
 
     /** Done on the spot if it is quick or nothing waits behind it: handing it over costs more. */
     @Override
-    public void read(Errand errand) {
-        errands++;
-        if (readPace.below(QUICK_READ_NANOS) || (batch.size() == 1 && tasks.isEmpty())) {
-            carryOut(errand, readPace).run();
+    public void read(IoTask ioTask) {
+        tasksInFlight++;
+        if (readLatency.isBelow(QUICK_READ_NANOS) || (batch.size() == 1 && tasks.isEmpty())) {
+            execute(ioTask, readLatency).run();
         } else {
-            reads.execute(() -> tasks.leave(carryOut(errand, readPace)));
+            reads.execute(() -> tasks.enqueue(execute(ioTask, readLatency)));
         }
     }
 
     @Override
-    public void aside(Errand errand) {
-        errands++;
-        reads.execute(() -> tasks.add(carryOut(errand, new Pace())));
+    public void background(IoTask ioTask) {
+        tasksInFlight++;
+        reads.execute(() -> tasks.add(execute(ioTask, new MovingAverage())));
     }
 
     /**
      * Done on the spot if it is small, nothing waits behind it, and such are quick on this disk.
      */
     @Override
-    public void sync(Errand errand) {
-        errands++;
-        if (errand.small() && syncsOnTheSpot()) {
-            carryOut(errand, syncPace).run();
+    public void sync(IoTask ioTask) {
+        tasksInFlight++;
+        if (ioTask.small() && syncsInline()) {
+            execute(ioTask, syncLatency).run();
         } else {
-            Pace pace = errand.small() ? syncPace : new Pace();
-            syncs.execute(() -> tasks.add(carryOut(errand, pace)));
+            MovingAverage latency = ioTask.small() ? syncLatency : new MovingAverage();
+            syncs.execute(() -> tasks.add(execute(ioTask, latency)));
         }
     }
 
-    private boolean syncsOnTheSpot() {
-        return ownerHasTime && tasks.isEmpty() && syncPace.below(QUICK_SYNC_NANOS);
+    private boolean syncsInline() {
+        return ownerHasTime && tasks.isEmpty() && syncLatency.isBelow(QUICK_SYNC_NANOS);
     }
 
     /** Runs it and returns what is then to be done on the device's thread. */
-    private Task carryOut(Errand errand, Pace pace) {
+    private Task execute(IoTask ioTask, MovingAverage latency) {
         long start = System.nanoTime();
         try {
-            errand.run();
+            ioTask.run();
         } catch (IOException | RuntimeException | Error e) {
             return () -> {
-                errands--;
-                core.endWith(errand, e);
+                tasksInFlight--;
+                core.endWithError(ioTask, e);
             };
         }
-        pace.took(System.nanoTime() - start);
+        latency.add(System.nanoTime() - start);
         return () -> {
-            errands--;
-            core.end(errand);
+            tasksInFlight--;
+            core.end(ioTask);
         };
     }
 
@@ -347,7 +347,7 @@ final class DeviceThread implements Errands, AutoCloseable {
         synchronized (gate) {
             if (accepting) {
                 accepting = false;
-                quick.refuse();
+                fastPath.refuse();
                 tasks.add(this::beginClosing);
             }
         }

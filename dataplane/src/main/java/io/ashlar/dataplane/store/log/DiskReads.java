@@ -22,9 +22,9 @@ final class DiskReads implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskReads.class);
 
     /** A leader that waits longer than this for one read, while others wait, is replaced. */
-    private static final long LONG_NANOS = 5_000_000;
+    private static final long STALL_NANOS = 5_000_000;
 
-    private static final int MOST_ANSWERS = 32;
+    private static final int MAX_ANSWER_BATCH = 32;
     private static final long REPLACED = -1;
 
     /** One read, carried out by one thread at a time. */
@@ -56,35 +56,35 @@ final class DiskReads implements AutoCloseable {
             };
 
     private final String name;
-    private final int most;
-    private final Inbox<Read> asked = new Inbox<>();
+    private final int maxThreads;
+    private final Inbox<Read> submitted = new Inbox<>();
     private final Queue<Read> begun = new ConcurrentLinkedQueue<>();
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicInteger leaders = new AtomicInteger();
-    private final Thread guard;
-    private volatile boolean guardSleeps;
+    private final Thread watchdog;
+    private volatile boolean watchdogSleeps;
     private volatile Leader leader = new Leader();
     private volatile boolean closed;
 
     /** With at most so many threads that wait for the disk. */
-    DiskReads(String name, int most) {
+    DiskReads(String name, int maxThreads) {
         this.name = name;
-        this.most = most;
-        this.guard = Thread.ofPlatform().name(name + "-guard").daemon().unstarted(this::watch);
+        this.maxThreads = maxThreads;
+        this.watchdog = Thread.ofPlatform().name(name + "-guard").daemon().unstarted(this::watch);
     }
 
     void start() {
         lead();
-        guard.start();
+        watchdog.start();
     }
 
     /** Takes a read; from any thread. */
     void add(Read read) {
         boolean alone = outstanding.getAndIncrement() == 0;
-        asked.add(read);
-        if (!alone && guardSleeps) {
-            guardSleeps = false;
-            LockSupport.unpark(guard);
+        submitted.add(read);
+        if (!alone && watchdogSleeps) {
+            watchdogSleeps = false;
+            LockSupport.unpark(watchdog);
         }
     }
 
@@ -110,17 +110,17 @@ final class DiskReads implements AutoCloseable {
         public void run() {
             boolean leads = true;
             while (leads && !closed) {
-                Read one = asked.poll();
+                Read one = submitted.poll();
                 if (one == null && begun.isEmpty()) {
                     answer();
-                    asked.await(Long.MAX_VALUE);
-                } else if (one != null && begun.isEmpty() && asked.isEmpty()) {
+                    submitted.await(Long.MAX_VALUE);
+                } else if (one != null && begun.isEmpty() && submitted.isEmpty()) {
                     leads = await(one); // nothing else can be done meanwhile
                 } else {
-                    for (; one != null; one = asked.poll()) {
+                    for (; one != null; one = submitted.poll()) {
                         begin(one);
                     }
-                    leads = goOn();
+                    leads = finishOldest();
                 }
             }
             answer();
@@ -149,7 +149,7 @@ final class DiskReads implements AutoCloseable {
         }
 
         /** With the one that was begun first; whether this is still the leader. */
-        private boolean goOn() {
+        private boolean finishOldest() {
             Read oldest = begun.poll();
             if (oldest == null) {
                 return true;
@@ -158,7 +158,7 @@ final class DiskReads implements AutoCloseable {
                 return await(oldest);
             }
             read.add(oldest);
-            if (read.size() >= MOST_ANSWERS) {
+            if (read.size() >= MAX_ANSWER_BATCH) {
                 answer();
             }
             return true;
@@ -191,17 +191,19 @@ final class DiskReads implements AutoCloseable {
             if (outstanding.get() > 1) {
                 Leader before = leader;
                 long turn = before.turn.get();
-                LockSupport.parkNanos(this, LONG_NANOS);
+                LockSupport.parkNanos(this, STALL_NANOS);
                 boolean waiting = (turn & 1) != 0 && outstanding.get() > leaders.get();
-                if (waiting && leaders.get() < most && before.turn.compareAndSet(turn, REPLACED)) {
+                if (waiting
+                        && leaders.get() < maxThreads
+                        && before.turn.compareAndSet(turn, REPLACED)) {
                     lead();
                 }
             } else {
-                guardSleeps = true;
+                watchdogSleeps = true;
                 if (outstanding.get() <= 1 && !closed) {
                     LockSupport.park(this);
                 }
-                guardSleeps = false;
+                watchdogSleeps = false;
             }
         }
     }
@@ -211,6 +213,6 @@ final class DiskReads implements AutoCloseable {
     public void close() {
         closed = true;
         add(NOTHING);
-        LockSupport.unpark(guard);
+        LockSupport.unpark(watchdog);
     }
 }

@@ -18,7 +18,7 @@ final class Durability {
 
     private final Device device;
     private final LogTail tail;
-    private final Errands errands;
+    private final IoTaskRunner ioTasks;
     private final long dirtyBytes;
 
     private List<Consumer<StoreAnswer>> waiting = new ArrayList<>();
@@ -32,10 +32,10 @@ final class Durability {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Root(byte[] bytes, int version, Runnable then) {}
 
-    Durability(Device device, LogTail tail, Errands errands, long dirtyBytes) {
+    Durability(Device device, LogTail tail, IoTaskRunner ioTasks, long dirtyBytes) {
         this.device = device;
         this.tail = tail;
-        this.errands = errands;
+        this.ioTasks = ioTasks;
         this.dirtyBytes = dirtyBytes;
     }
 
@@ -88,14 +88,14 @@ final class Durability {
     /** Begins a sync if one is due; the tail has been flushed, {@code written} bytes of late. */
     void start(long written) throws IOException {
         dirty += written;
-        boolean asked = !waiting.isEmpty() || tableChanged || root.isPresent();
-        if (running || (!asked && dirty < dirtyBytes)) {
+        boolean requested = !waiting.isEmpty() || tableChanged || root.isPresent();
+        if (running || (!requested && dirty < dirtyBytes)) {
             return;
         }
         tail.prepare(dirty);
         running = true;
-        SyncErrand errand =
-                new SyncErrand(
+        SyncTask task =
+                new SyncTask(
                         tail.number() - 1,
                         tableChanged
                                 ? Optional.of(device.table(false, false, 0).encode())
@@ -107,10 +107,10 @@ final class Durability {
         root = Optional.empty();
         waiting = new ArrayList<>();
         tableChanged = false;
-        errands.sync(errand);
+        ioTasks.sync(task);
     }
 
-    private final class SyncErrand implements Errand {
+    private final class SyncTask implements IoTask {
 
         private final long through;
         private final Optional<byte[]> table;
@@ -120,7 +120,7 @@ final class Durability {
         private final Optional<Root> newRoot;
         private final List<Consumer<StoreAnswer>> waiters;
 
-        SyncErrand(
+        SyncTask(
                 long through,
                 Optional<byte[]> table,
                 int version,

@@ -9,36 +9,36 @@ import java.io.IOException;
  */
 final class Housekeeping {
 
-    private static final int PAGES_A_STEP = 64;
+    private static final int PAGES_PER_STEP = 64;
 
     /** Each of its blocks is looked at, and changes wait for that: about 0.1 ms. */
-    private static final int TIDIED_A_STEP = 1;
+    private static final int PRUNED_PAGES_PER_STEP = 1;
 
-    private static final long CLEAN_BYTES_A_STEP = 512 << 10;
+    private static final long CLEAN_BYTES_PER_STEP = 512 << 10;
     private static final long CLEAN_BYTES_WHEN_SHORT = 4 << 20;
 
     /** Segments fuller than this are left alone: emptying one gains less than it costs. */
-    private static final double FULL_AT_LEISURE = 0.85;
+    private static final double MAX_UTILIZATION = 0.85;
 
     /** The same while requests wait. */
-    private static final double FULL_WHEN_NEEDED = 0.97;
+    private static final double MAX_UTILIZATION_WHEN_BLOCKED = 0.97;
 
     /**
      * A checkpoint that only recycles comes after this part of the usual distance, at the earliest.
      */
-    private static final int EARLIEST_PART = 8;
+    private static final int MIN_INTERVAL_DIVISOR = 8;
 
     /** It stores no more than this part of what was written since the last. */
-    private static final int CHEAP_PART = 64;
+    private static final int MAX_COST_DIVISOR = 64;
 
     /**
      * The cleaner gives up after so many passes over the device without a change of its content.
      */
-    private static final int MOST_PASSES = 2;
+    private static final int MAX_PASSES = 2;
 
     private final Device device;
     private final LogTail tail;
-    private final Space space;
+    private final SpacePolicy space;
     private final Checkpoint checkpoint;
     private final Cleaner cleaner;
     private final Compaction compaction;
@@ -57,7 +57,7 @@ final class Housekeeping {
     Housekeeping(
             Device device,
             LogTail tail,
-            Space space,
+            SpacePolicy space,
             Checkpoint checkpoint,
             Appender appender,
             long checkpointBytes) {
@@ -89,8 +89,8 @@ final class Housekeeping {
      * A change above the floor is moved as a whole. Long ones leave as much of a small segment
      * unused after the move as before it, so the cleaner would move them for ever.
      */
-    private boolean cleansInVain() {
-        return picked >= (long) MOST_PASSES * device.segments.count();
+    private boolean cleaningIsFutile() {
+        return picked >= (long) MAX_PASSES * device.segments.count();
     }
 
     /** Gives up the blocks of a dropped mirror, a little with each step. */
@@ -103,7 +103,7 @@ final class Housekeeping {
     private void clearSome() {
         BlockMap map = device.dropped.peek();
         if (map != null && !checkpoint.storing()) {
-            cleared = map.clear(cleared, LongWork.PAGES);
+            cleared = map.clear(cleared, IncrementalJobs.PAGES);
             if (cleared == map.pages()) {
                 cleared = 0;
                 device.dropped.remove();
@@ -113,22 +113,22 @@ final class Housekeeping {
     }
 
     /** Gives up what snapshots needed that are gone. */
-    private void tidySome() {
-        if (!device.untidy.isEmpty() && !checkpoint.storing()) {
-            if (device.untidy.getFirst().tidy(TIDIED_A_STEP)) {
+    private void pruneSome() {
+        if (!device.needingPrune.isEmpty() && !checkpoint.storing()) {
+            if (device.needingPrune.getFirst().prune(PRUNED_PAGES_PER_STEP)) {
                 appender.changed();
             }
         }
     }
 
     /** Whether space comes back that nothing needs any more. */
-    boolean giving() {
-        return !device.dropped.isEmpty() || !device.untidy.isEmpty();
+    boolean reclaiming() {
+        return !device.dropped.isEmpty() || !device.needingPrune.isEmpty();
     }
 
     /** Whether {@link #step} has something to do now. */
     boolean busy() {
-        return giving()
+        return reclaiming()
                 || checkpoint.storing()
                 || (cleaner.active() && space.isShort())
                 || compacts();
@@ -140,12 +140,15 @@ final class Housekeeping {
 
     /** Whether space may yet be gained without anybody dropping or trimming anything. */
     boolean mayGain() {
-        return giving()
+        return reclaiming()
                 || checkpoint.running()
                 || (progressed() && emptied() > 0)
                 || cleaner.active()
-                || (!cleansInVain()
-                        && cleaner.mayPick(Math.min(FULL_WHEN_NEEDED, space.mayEmpty())));
+                || (!cleaningIsFutile()
+                        && cleaner.mayPick(
+                                Math.min(
+                                        MAX_UTILIZATION_WHEN_BLOCKED,
+                                        space.maxVictimUtilization())));
     }
 
     /** Differs when a checkpoint may free something that the one before could not. */
@@ -169,22 +172,22 @@ final class Housekeeping {
      */
     void step(long written, boolean needed) throws IOException {
         logBytes += written;
-        if (giving()) {
+        if (reclaiming()) {
             picked = 0;
         }
         clearSome();
-        tidySome();
+        pruneSome();
         if (needed || space.isShort()) {
-            gainSpace(needed ? FULL_WHEN_NEEDED : FULL_AT_LEISURE);
+            gainSpace(needed ? MAX_UTILIZATION_WHEN_BLOCKED : MAX_UTILIZATION);
         } else if (compacts() && compaction.step(() -> progressed() ? emptied() : 0)) {
             begin();
         }
-        boolean due = logBytes >= checkpointBytes || space.isCrowded() || recycles();
-        if (!checkpoint.running() && ((due && progressed()) || device.cache.crowded())) {
+        boolean due = logBytes >= checkpointBytes || space.needsCheckpoint() || recycles();
+        if (!checkpoint.running() && ((due && progressed()) || device.cache.needsCheckpoint())) {
             begin();
         }
         if (checkpoint.storing()) {
-            checkpoint.step(PAGES_A_STEP);
+            checkpoint.step(PAGES_PER_STEP);
         }
     }
 
@@ -196,7 +199,9 @@ final class Housekeeping {
     private boolean recycles() {
         long cost = (long) device.cache.dirty() * Blocks.SIZE;
         return device.segments.vacated() != vacatedAtCheckpoint
-                && logBytes >= Math.max(checkpointBytes / EARLIEST_PART, cost * CHEAP_PART);
+                && logBytes
+                        >= Math.max(
+                                checkpointBytes / MIN_INTERVAL_DIVISOR, cost * MAX_COST_DIVISOR);
     }
 
     private void gainSpace(double full) throws IOException {
@@ -208,7 +213,8 @@ final class Housekeeping {
         boolean mayBegin = emptied > 0 && !checkpoint.running() && progressed();
         if (mayBegin && emptied >= space.emptiedBeforeCheckpoint()) {
             begin();
-        } else if (!cleansInVain() && cleaner.pick(Math.min(full, space.mayEmpty()))) {
+        } else if (!cleaningIsFutile()
+                && cleaner.pick(Math.min(full, space.maxVictimUtilization()))) {
             picked++;
             cleaner.step(budget());
         } else if (mayBegin) {
@@ -218,7 +224,7 @@ final class Housekeeping {
 
     /** Never so much that the cleaner fills more than one segment before space is looked at. */
     private long budget() {
-        long bytes = space.isVeryShort() ? CLEAN_BYTES_WHEN_SHORT : CLEAN_BYTES_A_STEP;
+        long bytes = space.isVeryShort() ? CLEAN_BYTES_WHEN_SHORT : CLEAN_BYTES_PER_STEP;
         return Math.min(bytes, device.segments.segmentBytes() / 4);
     }
 

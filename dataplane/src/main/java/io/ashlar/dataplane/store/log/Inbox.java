@@ -19,7 +19,7 @@ final class Inbox<T> {
 
     /** From any thread. */
     void add(T task) {
-        leave(task);
+        enqueue(task);
         wake();
     }
 
@@ -33,7 +33,7 @@ final class Inbox<T> {
     }
 
     /** From any thread: what need not be done before the thread wakes for something else. */
-    void leave(T task) {
+    void enqueue(T task) {
         waiting.add(task);
     }
 
@@ -53,7 +53,7 @@ final class Inbox<T> {
     }
 
     /** Whether the thread sleeps. */
-    boolean isAwaited() {
+    boolean isConsumerParked() {
         return asleep != null;
     }
 

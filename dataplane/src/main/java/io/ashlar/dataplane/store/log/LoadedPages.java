@@ -37,7 +37,7 @@ final class LoadedPages {
         count = more;
     }
 
-    /** A page; null if it is not in memory. From any thread, as {@link MapStamp} allows. */
+    /** A page; null if it is not in memory. From any thread, as {@link MapSeqLock} allows. */
     @Nullable MapPage get(int number) {
         @Nullable Part[] seen = parts;
         Part part = number / PART < seen.length ? seen[number / PART] : null;

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
  *     the part, for CUT, and a TAIL without blocks, the snapshot
  * @param blocks how many blocks or entries
  * @param floor highest seq known to be on all required mirrors
- * @param layer for records of maps: which map of the mirror, see {@link Past}; for CUT and RESYNC
- *     how many pages of old versions find room in any case
+ * @param layer for records of maps: which map of the mirror, see {@link SnapshotVersions}; for CUT
+ *     and RESYNC how many pages of old versions find room in any case
  * @param body by type, little-endian
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

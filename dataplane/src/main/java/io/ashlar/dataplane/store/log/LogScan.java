@@ -113,7 +113,7 @@ final class LogScan {
             RecordFrame frame = found.get();
             synced = Math.max(synced, frame.synced());
             // What was synced keeps its place even if it rots: reading it will tell.
-            if (number > synced && !reader.payloadIsWhole(frame, at)) {
+            if (number > synced && !reader.payloadIsIntact(frame, at)) {
                 break;
             }
             if (number >= from) {
@@ -130,7 +130,7 @@ final class LogScan {
      * Where the log could go on in its last segment, after it was walked; 0 if its last record does
      * not end on a unit, or something of this use of the segment lies behind it.
      */
-    long vacantAt() throws IOException {
+    long resumeOffset() throws IOException {
         if (endsAt == 0 || endsAt % superblock.unit() != 0) {
             return 0;
         }

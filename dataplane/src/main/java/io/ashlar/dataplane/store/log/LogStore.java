@@ -47,7 +47,7 @@ public final class LogStore implements DeviceStore {
         try {
             DirectoryFiles files = DirectoryFiles.hold(directory);
             try {
-                return open(files, cluster, Surroundings.of(directory), options);
+                return open(files, cluster, DeviceEnvironment.of(directory), options);
             } catch (IOException | RuntimeException e) {
                 files.close();
                 throw e;
@@ -59,10 +59,10 @@ public final class LogStore implements DeviceStore {
     }
 
     static LogStore open(
-            DeviceFiles files, ClusterId cluster, Surroundings surroundings, LogOptions options)
+            DeviceFiles files, ClusterId cluster, DeviceEnvironment environment, LogOptions options)
             throws IOException {
-        Recovery.Opened opened = Recovery.open(files, cluster, surroundings, options);
-        DeviceThread thread = new DeviceThread(opened, surroundings, options);
+        Recovery.Opened opened = Recovery.open(files, cluster, environment, options);
+        DeviceThread thread = new DeviceThread(opened, environment, options);
         thread.start();
         return new LogStore(thread);
     }
@@ -79,7 +79,7 @@ public final class LogStore implements DeviceStore {
 
     @Override
     public long roomBytes() {
-        return thread.core().roomBytes();
+        return thread.core().availableBytes();
     }
 
     @Override
@@ -126,7 +126,7 @@ public final class LogStore implements DeviceStore {
     @Override
     public void submitPlugged(
             MirrorId mirror, StoreRequest request, Executor at, Consumer<StoreAnswer> reply) {
-        thread.submit(mirror, request, thread.runBy(at, reply));
+        thread.submit(mirror, request, thread.deliverOn(at, reply));
     }
 
     @Override

@@ -29,7 +29,7 @@ final class LogTail {
     private static final long SMALL_SYNC = 64 << 10;
 
     /** No mirror has birth 0: whoever reads the log passes it by. */
-    private static final LogRecord NOBODYS =
+    private static final LogRecord FILLER =
             new LogRecord(
                     RecordType.ZERO, true, new Owner(1, 0), Position.START, 0, 1, 0, new byte[0]);
 
@@ -84,7 +84,7 @@ final class LogTail {
     }
 
     /** Goes on at this place, behind the last record, and not in a fresh segment. */
-    void goOn(long at) {
+    void resumeAt(long at) {
         segment = segments.of(at - 1);
         bufferAt = at;
     }
@@ -131,7 +131,7 @@ final class LogTail {
     }
 
     /** Bytes left in the segment that is being written. */
-    long left() {
+    long remainingBytes() {
         return segment < 0 ? 0 : segments.start(segment) + superblock.segmentBytes() - end();
     }
 
@@ -165,7 +165,7 @@ final class LogTail {
      */
     long append(LogRecord record, byte[] payload) throws IOException {
         long padded = paddedBytes(record.body().length, payload.length);
-        if (padded > left()) {
+        if (padded > remainingBytes()) {
             nextSegment();
         }
         int bytes = Math.toIntExact(RecordFrame.unpadded(record.body().length, payload.length));
@@ -175,7 +175,7 @@ final class LogTail {
         if (padded > buffer.remaining()) {
             buffer = memory.awaitWhole();
         }
-        if (padded > left()) {
+        if (padded > remainingBytes()) {
             throw new IllegalStateException("a record of " + padded + " bytes fits no segment");
         }
         long at = end();
@@ -243,7 +243,9 @@ final class LogTail {
         }
         // File systems let a direct write wait for all others if it shares a block.
         int toPage = (int) (-end() & (Math.max(PAGE, superblock.unit()) - 1));
-        if (bypass.takes(buffer.position()) && last.isPresent() && toPage + nextBytes <= left()) {
+        if (bypass.bypasses(buffer.position())
+                && last.isPresent()
+                && toPage + nextBytes <= remainingBytes()) {
             pad(toPage);
             queue();
         } else {
@@ -268,9 +270,9 @@ final class LogTail {
         if (uncached.write(buffer.flip(), bufferAt)) {
             directBytes.addAndGet(bytes);
             new QueuedMark(number - 1).write(mark);
-            goOnIn(memory.awaitNext(bytes), bytes);
+            switchBuffer(memory.awaitNext(bytes), bytes);
         } else {
-            goOnIn(memory.whole(), bytes);
+            switchBuffer(memory.whole(), bytes);
         }
     }
 
@@ -283,10 +285,10 @@ final class LogTail {
             zeros((int) (-end() & (PAGE - 1)));
         }
         log.write(buffer.flip(), bufferAt);
-        goOnIn(memory.whole(), bytes);
+        switchBuffer(memory.whole(), bytes);
     }
 
-    private void goOnIn(ByteBuffer next, int writtenBytes) {
+    private void switchBuffer(ByteBuffer next, int writtenBytes) {
         buffer = next;
         last = Optional.empty();
         bufferAt += writtenBytes;
@@ -308,8 +310,8 @@ final class LogTail {
     }
 
     /** What is left of a segment that is used for the first time: a later use finds it written. */
-    private void fillUp() throws IOException {
-        if (segment >= 0 && prepared != Long.MAX_VALUE && left() <= 4L * aheadBytes) {
+    private void zeroSegmentEnd() throws IOException {
+        if (segment >= 0 && prepared != Long.MAX_VALUE && remainingBytes() <= 4L * aheadBytes) {
             zerosUpTo(segments.start(segment) + superblock.segmentBytes());
         }
     }
@@ -331,20 +333,20 @@ final class LogTail {
      * Whether something is durable that was appended since the device was opened. From then on no
      * recovery needs the headers of segments that an earlier crash left behind.
      */
-    boolean settled() {
+    boolean hasDurableRecord() {
         return durable >= firstNumber;
     }
 
     /** Goes on in the lowest free segment, with a record: no segment is without one. */
-    void moveOn() throws IOException {
+    void moveToLowestFree() throws IOException {
         nextSegment();
-        long _ = append(NOBODYS, new byte[0]);
+        long _ = append(FILLER, new byte[0]);
     }
 
     /** Ends the segment and begins a free one; its header goes out with its first records. */
     private void nextSegment() throws IOException {
         flush();
-        fillUp();
+        zeroSegmentEnd();
         int next =
                 segments.lowestFree()
                         .orElseThrow(() -> new IllegalStateException("no free segment"));

@@ -54,11 +54,11 @@ final class MapIndex {
 
     private final DeviceFile log;
     private final Segments segments;
-    private final PageCache memory;
-    private final MapStamp stamp;
+    private final MapPageCache memory;
+    private final MapSeqLock stamp;
     private @Nullable Part[] parts;
     private int pages;
-    private int unsure;
+    private int uncountedPages;
 
     /** What is known of some pages; without entries as long as nobody needed them. */
     private static final class Part {
@@ -113,8 +113,8 @@ final class MapIndex {
                 newest);
     }
 
-    /** Whether a page is known not to be stored; from any thread, as {@link MapStamp} allows. */
-    boolean lacks(int page) {
+    /** Whether a page is known not to be stored; from any thread, as {@link MapSeqLock} allows. */
+    boolean isAbsent(int page) {
         @Nullable Part[] seen = parts;
         Part part = page / PAGES < seen.length ? seen[page / PAGES] : null;
         if (part == null) {
@@ -188,12 +188,12 @@ final class MapIndex {
                 write(entries, page, StoredPage.LOST);
             }
             segments.countMapPages(count - part.stored.pages());
-            unsure += count - part.stored.pages();
+            uncountedPages += count - part.stored.pages();
             change(part);
         }
-        stamp.begin(); // whoever looks sees all of it or nothing
+        stamp.beginWrite(); // whoever looks sees all of it or nothing
         part.entries = entries;
-        stamp.end();
+        stamp.endWrite();
         return entries;
     }
 
@@ -232,7 +232,7 @@ final class MapIndex {
     }
 
     /** Whether all copies of a part are whole. */
-    static boolean isWhole(ByteSource from, MapRoot.IndexPart stored) throws IOException {
+    static boolean isIntact(ByteSource from, MapRoot.IndexPart stored) throws IOException {
         for (int copy = 0; copy < COPIES; copy++) {
             if (copy(from, stored, copy).isEmpty()) {
                 return false;
@@ -346,8 +346,8 @@ final class MapIndex {
     }
 
     /** How many pages there may be beside those that were counted, for a part was damaged. */
-    int unsure() {
-        return unsure;
+    int uncountedPages() {
+        return uncountedPages;
     }
 
     /** Gives up the parts; every page was removed. */

@@ -20,8 +20,6 @@ import java.nio.ByteOrder;
  */
 final class MapPage {
 
-    
-
     /**
      * In place of a lost block's checksum: the page that knew of it was damaged, and the seq is but
      * the highest that it can have had.
@@ -81,7 +79,7 @@ final class MapPage {
     }
 
     /** What a survey tells of a block: a lost one counts as data. */
-    byte told(int index) {
+    byte reportedKind(int index) {
         byte kind = kind(index);
         return kind == BlockEntry.LOST ? BlockEntry.DATA : kind;
     }
@@ -101,7 +99,7 @@ final class MapPage {
     }
 
     /** Whether it says anything of a block: what was never written says nothing. */
-    boolean knows(int index) {
+    boolean hasEntry(int index) {
         return first(index) != 0 || second(index) != 0;
     }
 

@@ -21,7 +21,7 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
     static final int MAGIC = 0x50485341; // "ASHP"
     static final int VERSION = 2;
 
-    /** With {@link Past} of each mirror. */
+    /** With {@link SnapshotVersions} of each mirror. */
     static final int SNAPSHOTS = DeviceTable.SNAPSHOTS;
 
     /** Named the pages of the maps themselves, and not how much of them lies in a segment. */
@@ -63,7 +63,7 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
      * @param stale as {@link StaleBody} has it
      * @param tailFirst seq of the first change of the tail
      * @param tail as {@link TailIndex} has it
-     * @param past its snapshots
+     * @param versions its snapshots
      * @param index all parts of it
      * @param pages all pages that ever held anything, where a root without index named them
      */
@@ -76,7 +76,7 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
             byte[] stale,
             long tailFirst,
             long[] tail,
-            PastImage past,
+            SnapshotsImage versions,
             List<IndexPart> index,
             PageList pages) {
 
@@ -90,7 +90,7 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
                     new byte[0],
                     1,
                     new long[0],
-                    PastImage.NONE,
+                    SnapshotsImage.NONE,
                     List.of(),
                     PageList.NONE);
         }
@@ -105,29 +105,30 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
                     stale,
                     tailFirst,
                     tail,
-                    past.with(stored.subList(1, stored.size())),
+                    versions.with(stored.subList(1, stored.size())),
                     stored.getFirst(),
                     pages);
         }
     }
 
     /**
-     * What {@link Past} knows.
+     * What {@link SnapshotVersions} knows.
      *
-     * @param untidy whether there may be old versions that no snapshot needs
-     * @param toCome pages that old versions may yet take
+     * @param needsPrune whether there may be old versions that no snapshot needs
+     * @param reservedPages pages that old versions may yet take
      * @param layers the parts of the index of each
      */
-    record PastImage(List<Cut> cuts, boolean untidy, int toCome, List<List<IndexPart>> layers) {
+    record SnapshotsImage(
+            List<Cut> cuts, boolean needsPrune, int reservedPages, List<List<IndexPart>> layers) {
 
-        static final PastImage NONE = new PastImage(List.of(), false, 0, List.of());
+        static final SnapshotsImage NONE = new SnapshotsImage(List.of(), false, 0, List.of());
 
-        PastImage with(List<List<IndexPart>> stored) {
-            return new PastImage(cuts, untidy, toCome, stored);
+        SnapshotsImage with(List<List<IndexPart>> stored) {
+            return new SnapshotsImage(cuts, needsPrune, reservedPages, stored);
         }
 
         private long bytes() {
-            long bytes = 3 * Integer.BYTES + 1 + (long) cuts.size() * CutsBody.CUT_BYTES;
+            long bytes = 3 * Integer.BYTES + 1 + (long) cuts.size() * SnapshotPointsBody.CUT_BYTES;
             for (List<IndexPart> index : layers) {
                 bytes += Integer.BYTES + (long) index.size() * IndexPart.BYTES;
             }
@@ -136,20 +137,20 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
 
         private void encode(ByteWriter to) {
             to.u32(cuts.size());
-            CutsBody.encode(cuts, to);
-            to.u8(untidy ? 1 : 0).u32(toCome).u32(layers.size());
+            SnapshotPointsBody.encode(cuts, to);
+            to.u8(needsPrune ? 1 : 0).u32(reservedPages).u32(layers.size());
             layers.forEach(index -> MapRoot.encode(index, to));
         }
 
-        private static PastImage decode(ByteBuffer from) {
-            List<Cut> cuts = CutsBody.decode(from, from.getInt());
-            boolean untidy = from.get() != 0;
-            int toCome = from.getInt();
+        private static SnapshotsImage decode(ByteBuffer from) {
+            List<Cut> cuts = SnapshotPointsBody.decode(from, from.getInt());
+            boolean needsPrune = from.get() != 0;
+            int reservedPages = from.getInt();
             List<List<IndexPart>> layers = new ArrayList<>();
             for (int n = from.getInt(); n > 0; n--) {
                 layers.add(parts(from, from.getInt()));
             }
-            return new PastImage(cuts, untidy, toCome, layers);
+            return new SnapshotsImage(cuts, needsPrune, reservedPages, layers);
         }
     }
 
@@ -165,7 +166,7 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
         for (MirrorImage mirror : mirrors) {
             encode(mirror, to);
             if (version >= SNAPSHOTS) {
-                mirror.past.encode(to);
+                mirror.versions.encode(to);
             }
         }
         return to.toBytes();
@@ -178,7 +179,7 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
             bytes += 6 * Long.BYTES + 3 * Integer.BYTES + m.stale.length;
             bytes += (long) m.tail.length * Long.BYTES;
             bytes += (long) m.index.size() * IndexPart.BYTES;
-            bytes += version >= SNAPSHOTS ? m.past.bytes() : 0;
+            bytes += version >= SNAPSHOTS ? m.versions.bytes() : 0;
         }
         return Math.toIntExact(bytes);
     }
@@ -239,8 +240,10 @@ record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage
         int count = from.getInt();
         PageList pages = version == WITHOUT_INDEX ? PageList.read(from, count) : PageList.NONE;
         List<IndexPart> index = version == WITHOUT_INDEX ? List.of() : parts(from, count);
-        PastImage past = version < SNAPSHOTS ? PastImage.NONE : PastImage.decode(from);
-        return new MirrorImage(id, birth, last, floor, stale, tailFirst, tail, past, index, pages);
+        SnapshotsImage versions =
+                version < SNAPSHOTS ? SnapshotsImage.NONE : SnapshotsImage.decode(from);
+        return new MirrorImage(
+                id, birth, last, floor, stale, tailFirst, tail, versions, index, pages);
     }
 
     private static List<IndexPart> parts(ByteBuffer from, int count) {

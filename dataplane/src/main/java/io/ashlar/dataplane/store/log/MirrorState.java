@@ -13,7 +13,7 @@ import java.util.List;
 final class MirrorState {
 
     final BlockMap map;
-    final Past past;
+    final SnapshotVersions versions;
     final TailIndex tail;
 
     /** As it is to be in the device's table. */
@@ -34,13 +34,13 @@ final class MirrorState {
         this.map =
                 new BlockMap(
                         row.owner(), 0, row.label().extentBlocks(), device, block -> last.seq());
-        this.past = new Past(device, map);
+        this.versions = new SnapshotVersions(device, map);
     }
 
     /** Gives it another name or more blocks. */
     void relabel(MirrorLabel label) {
         map.grow(label.extentBlocks());
-        past.grow(label.extentBlocks());
+        versions.grow(label.extentBlocks());
         // A coordinator of an earlier version sends no lineage.
         row = row.with(label.withLineage(label.lineage().or(row.label()::lineage)));
     }
@@ -55,7 +55,7 @@ final class MirrorState {
                 StaleBody.encode(stale),
                 tail.first(),
                 tail.entries(),
-                past.image(),
+                versions.image(),
                 List.of(),
                 PageList.NONE);
     }
@@ -69,19 +69,19 @@ final class MirrorState {
             tail.add(tail.end(), entry);
         }
         map.restore(image);
-        past.restore(image.past());
+        versions.restore(image.versions());
     }
 
     /** The bytes of a version of a block now lie elsewhere, or are known to be lost. */
     void move(long block, byte kind, long seq, long at, int checksum) {
-        if (past.hasLayers()) {
-            past.move(block, kind, seq, at, checksum);
+        if (versions.hasLayers()) {
+            versions.move(block, kind, seq, at, checksum);
         } else {
             map.put(block, kind, seq, at, checksum);
         }
     }
 
-    boolean holds(BlockRange range) {
+    boolean contains(BlockRange range) {
         return range.end() <= row.label().extentBlocks();
     }
 
@@ -92,7 +92,7 @@ final class MirrorState {
                 row.standing(),
                 last,
                 new BlockSet(stale),
-                past.cuts(),
+                versions.cuts(),
                 floor);
     }
 }

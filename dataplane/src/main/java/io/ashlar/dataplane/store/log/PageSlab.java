@@ -7,11 +7,11 @@ import java.util.ArrayDeque;
 /**
  * Memory for pages of maps, and for parts of their indexes, outside the heap, where no collection
  * copies it. Taken in chunks that are kept until the device is closed; the bound is kept by {@link
- * PageCache}.
+ * MapPageCache}.
  */
 final class PageSlab implements AutoCloseable {
 
-    private static final int PAGES_A_CHUNK = 64;
+    private static final int PAGES_PER_CHUNK = 64;
 
     private final int pageBytes;
     private final Arena arena = Arena.ofShared(); // opened by one thread, run by another
@@ -25,8 +25,8 @@ final class PageSlab implements AutoCloseable {
     /** A page of zeros. */
     MemorySegment take() {
         if (free.isEmpty()) {
-            MemorySegment chunk = arena.allocate((long) PAGES_A_CHUNK * pageBytes, Long.BYTES);
-            for (int i = 0; i < PAGES_A_CHUNK; i++) {
+            MemorySegment chunk = arena.allocate((long) PAGES_PER_CHUNK * pageBytes, Long.BYTES);
+            for (int i = 0; i < PAGES_PER_CHUNK; i++) {
                 free.add(chunk.asSlice((long) i * pageBytes, pageBytes));
             }
         }
@@ -34,7 +34,7 @@ final class PageSlab implements AutoCloseable {
     }
 
     /** Nobody looks at the page any more. */
-    void give(MemorySegment page) {
+    void release(MemorySegment page) {
         free.add(page);
     }
 

@@ -41,12 +41,12 @@ final class PendingByMirror {
     }
 
     /** There is such a mirror now; on the device's thread. */
-    void came(MirrorState mirror) {
+    void added(MirrorState mirror) {
         of(mirror.row.id()).mirror(mirror);
     }
 
     /** There is no such mirror any more; on the device's thread. */
-    void went(MirrorId mirror) {
+    void removed(MirrorId mirror) {
         of(mirror).mirror(null);
     }
 
@@ -62,7 +62,7 @@ final class PendingByMirror {
     /** Returns once nobody is in a lane who entered before. */
     void awaitEmpty() {
         for (PendingChanges pending : pendingByMirror.values()) {
-            while (pending.occupied()) {
+            while (pending.hasReaders()) {
                 Thread.onSpinWait(); // they wait for nothing
             }
         }

@@ -19,10 +19,10 @@ final class PendingChanges {
     private static final int COUNTS = 64;
 
     /** The count of changes to the whole. */
-    private static final int WHOLE = COUNTS;
+    private static final int ENTIRE_MIRROR = COUNTS;
 
-    private final AtomicIntegerArray underway = new AtomicIntegerArray(COUNTS + 1);
-    private final AtomicInteger inside = new AtomicInteger();
+    private final AtomicIntegerArray inFlight = new AtomicIntegerArray(COUNTS + 1);
+    private final AtomicInteger readers = new AtomicInteger();
     private volatile @Nullable MirrorState mirror;
 
     void mirror(@Nullable MirrorState now) {
@@ -35,20 +35,20 @@ final class PendingChanges {
 
     /** The device is not closed before {@link #leave}. */
     void enter() {
-        inside.incrementAndGet();
+        readers.incrementAndGet();
     }
 
     void leave() {
-        inside.decrementAndGet();
+        readers.decrementAndGet();
     }
 
-    boolean occupied() {
-        return inside.get() > 0;
+    boolean hasReaders() {
+        return readers.get() > 0;
     }
 
     /** Counts a change of the whole mirror until it is answered. */
     Consumer<StoreAnswer> counted(Consumer<StoreAnswer> reply) {
-        return counted(WHOLE, WHOLE, reply);
+        return counted(ENTIRE_MIRROR, ENTIRE_MIRROR, reply);
     }
 
     /** Counts a record until it is answered. */
@@ -67,8 +67,8 @@ final class PendingChanges {
     private Consumer<StoreAnswer> counted(BlockRange range, Consumer<StoreAnswer> reply) {
         long first = range.first() / Blocks.PER_PAGE;
         long last = (range.end() - 1) / Blocks.PER_PAGE;
-        boolean round = last - first >= COUNTS || first % COUNTS > last % COUNTS;
-        return round
+        boolean wraps = last - first >= COUNTS || first % COUNTS > last % COUNTS;
+        return wraps
                 ? counted(reply)
                 : counted((int) (first % COUNTS), (int) (last % COUNTS), reply);
     }
@@ -84,7 +84,7 @@ final class PendingChanges {
 
     private void add(int from, int to, int change) {
         for (int i = from; i <= to; i++) {
-            underway.addAndGet(i, change);
+            inFlight.addAndGet(i, change);
         }
     }
 
@@ -92,10 +92,10 @@ final class PendingChanges {
     boolean settled(BlockRange range) {
         long last = (range.end() - 1) / Blocks.PER_PAGE;
         for (long page = range.first() / Blocks.PER_PAGE; page <= last; page++) {
-            if (underway.get((int) (page % COUNTS)) > 0) {
+            if (inFlight.get((int) (page % COUNTS)) > 0) {
                 return false;
             }
         }
-        return underway.get(WHOLE) == 0;
+        return inFlight.get(ENTIRE_MIRROR) == 0;
     }
 }

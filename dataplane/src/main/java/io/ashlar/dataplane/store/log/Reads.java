@@ -15,17 +15,17 @@ final class Reads {
 
     private final Device device;
     private final LogTail tail;
-    private final Errands errands;
+    private final IoTaskRunner ioTasks;
 
-    Reads(Device device, LogTail tail, Errands errands) {
+    Reads(Device device, LogTail tail, IoTaskRunner ioTasks) {
         this.device = device;
         this.tail = tail;
-        this.errands = errands;
+        this.ioTasks = ioTasks;
     }
 
     void blocks(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply)
             throws IOException {
-        BlockRead read = new BlockRead(device.legible, range.count());
+        BlockRead read = new BlockRead(device.readable, range.count());
         for (int i = 0; i < range.count(); i++) {
             long block = range.first() + i;
             read.add(i, mirror.map.pageOf(block), BlockMap.indexOf(block));
@@ -43,29 +43,29 @@ final class Reads {
     /** As a snapshot has them, which the mirror has. */
     void asOf(MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply)
             throws IOException {
-        BlockRead read = new BlockRead(device.legible, range.count());
+        BlockRead read = new BlockRead(device.readable, range.count());
         for (int i = 0; i < range.count(); i++) {
             long block = range.first() + i;
-            read.add(i, mirror.past.asOf(block, cut.at().seq()), BlockMap.indexOf(block));
+            read.add(i, mirror.versions.asOf(block, cut.at().seq()), BlockMap.indexOf(block));
         }
         start(read, () -> answer(range, read), reply);
     }
 
     void image(MirrorState mirror, int page, long[] mask, Consumer<StoreAnswer> reply)
             throws IOException {
-        ImageDraft draft = new ImageDraft(mirror, page, mask);
-        BlockRead read = draft.read(device.legible);
-        start(read, () -> draft.answer(read), reply);
+        PageImageBuilder builder = new PageImageBuilder(mirror, page, mask);
+        BlockRead read = builder.read(device.readable);
+        start(read, () -> builder.answer(read), reply);
     }
 
     /** A page of a mirror as the disk has it. */
     void verify(MirrorState mirror, int page, Consumer<StoreAnswer> reply) throws IOException {
         tail.flush();
-        Verification verification = new Verification(device, mirror, page, reply);
-        if (verification.reads()) {
-            errands.aside(verification);
+        PageScrub scrub = new PageScrub(device, mirror, page, reply);
+        if (scrub.needsIo()) {
+            ioTasks.background(scrub);
         } else {
-            verification.done();
+            scrub.done();
         }
     }
 
@@ -81,7 +81,7 @@ final class Reads {
             tail.flush();
         }
         if (anywhere) {
-            errands.read(new ReadErrand(read, answer, reply));
+            ioTasks.read(new ReadTask(read, answer, reply));
         } else {
             reply.accept(answer.get());
         }
@@ -89,24 +89,24 @@ final class Reads {
 
     /** What {@code whole} says, or which blocks are bad. */
     static StoreAnswer answer(
-            BlockRead read, LongUnaryOperator blockOf, Supplier<StoreAnswer> whole) {
+            BlockRead read, LongUnaryOperator blockOf, Supplier<StoreAnswer> ifValid) {
         int[] bad = read.bad();
         if (bad.length == 0) {
-            return whole.get();
+            return ifValid.get();
         }
         return new StoreAnswer.Corrupt(
                 Arrays.stream(bad).mapToLong(i -> blockOf.applyAsLong(i)).toArray(),
                 Arrays.stream(bad).mapToLong(read::seq).toArray());
     }
 
-    private final class ReadErrand implements Errand {
+    private final class ReadTask implements IoTask {
 
         private final BlockRead read;
         private final Supplier<StoreAnswer> answer;
         private final Consumer<StoreAnswer> reply;
         private boolean answered;
 
-        ReadErrand(BlockRead read, Supplier<StoreAnswer> answer, Consumer<StoreAnswer> reply) {
+        ReadTask(BlockRead read, Supplier<StoreAnswer> answer, Consumer<StoreAnswer> reply) {
             this.read = read;
             this.answer = answer;
             this.reply = reply;
@@ -128,7 +128,7 @@ final class Reads {
         }
 
         @Override
-        public boolean changesNothing() {
+        public boolean isReadOnly() {
             return true;
         }
 

@@ -26,7 +26,7 @@ enum RecordType {
     MAP_INDEX(10),
     /** A snapshot: a change that changes no block. No body. */
     CUT(11),
-    /** Which snapshots a mirror keeps. Body: {@link CutsBody}. */
+    /** Which snapshots a mirror keeps. Body: {@link SnapshotPointsBody}. */
     KEEP(12);
 
     private static final RecordType[] BY_NUMBER = new RecordType[13];

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 final class Recovery {
 
     /** With fewer free segments than this none is left unfinished without need. */
-    private static final int SCARCE = 8;
+    private static final int MIN_FREE_SEGMENTS = 8;
 
     /** Records whose maps the disk may fetch while those before them are applied. */
-    private static final int AHEAD = 128;
+    private static final int PREFETCH_RECORDS = 128;
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
@@ -37,9 +37,9 @@ final class Recovery {
      *
      * @param device its mirrors are in memory
      * @param end where the next record goes
-     * @param goesOnAt byte of the log at which it does; 0 for a fresh segment
+     * @param resumeAt byte of the log at which it does; 0 for a fresh segment
      */
-    record Opened(Device device, LogPosition end, long goesOnAt) {}
+    record Opened(Device device, LogPosition end, long resumeAt) {}
 
     /**
      * What is on a device.
@@ -60,18 +60,21 @@ final class Recovery {
             LogScan scan) {
 
         /** Whether records are missing that had been synced. */
-        boolean cut() {
+        boolean lostSyncedRecords() {
             return end.number() <= synced;
         }
 
         /** Whether a write has failed that the last process had answered and not awaited. */
-        boolean fellShort() {
+        boolean lostQueuedRecords() {
             return !table.clean() && end.number() <= queued.through();
         }
 
         /** Whether writes may be gone: all mirrors of the device are suspect then (P5). */
-        boolean mayLackWrites(CacheLife now) {
-            return table.mayLackWrites(now) || cut() || fellShort() || table.syncFailed();
+        boolean mayLackWrites(PageCacheIdentity now) {
+            return table.mayLackWrites(now)
+                    || lostSyncedRecords()
+                    || lostQueuedRecords()
+                    || table.syncFailed();
         }
     }
 
@@ -82,7 +85,7 @@ final class Recovery {
      *     changed
      */
     static Opened open(
-            DeviceFiles files, ClusterId cluster, Surroundings surroundings, LogOptions options)
+            DeviceFiles files, ClusterId cluster, DeviceEnvironment environment, LogOptions options)
             throws IOException {
         Superblock superblock = superblock(files);
         if (!superblock.cluster().equals(cluster)) {
@@ -97,13 +100,14 @@ final class Recovery {
                             + ": give it back to its cluster, or remove its files and format it");
         }
         Recovery recovery =
-                new Recovery(files, device(files, superblock, surroundings.life(), options));
+                new Recovery(
+                        files, device(files, superblock, environment.cacheIdentity(), options));
         Found found = recovery.replay();
-        recovery.settle(found);
+        recovery.recordOutcome(found);
         return new Opened(
                 recovery.device,
                 found.end.numberedFrom(found.synced + 1),
-                recovery.goesOnAt(found));
+                recovery.resumeAt(found));
     }
 
     /**
@@ -111,30 +115,34 @@ final class Recovery {
      * back. But when few are free and only the process ended, it goes on there, where nothing lies
      * behind: a full device that is killed again and again would run out of segments.
      */
-    private long goesOnAt(Found found) throws IOException {
-        boolean orderly = !found.mayLackWrites(device.life);
-        return orderly && shortOfSegments() ? found.scan.vacantAt() : 0;
+    private long resumeAt(Found found) throws IOException {
+        boolean orderly = !found.mayLackWrites(device.cacheIdentity);
+        return orderly && shortOfSegments() ? found.scan.resumeOffset() : 0;
     }
 
     /** Also where the file system has none left for the next few ({@link SpaceReservation}). */
     private boolean shortOfSegments() throws IOException {
         Segments segments = device.segments;
         int used = segments.usedUpTo();
-        long next = Math.min(SCARCE, segments.planned() - used);
-        return segments.free() < SCARCE + segments.count() / 16
+        long next = Math.min(MIN_FREE_SEGMENTS, segments.planned() - used);
+        return segments.free() < MIN_FREE_SEGMENTS + segments.count() / 16
                 || (next > 0
                         && !device.log.reserve(
                                 segments.start(used), next * segments.segmentBytes()));
     }
 
     /** Replays a device of any cluster, changes nothing, and tells what was found. */
-    static Found look(DeviceFiles files, LogOptions options) throws IOException {
+    static Found inspect(DeviceFiles files, LogOptions options) throws IOException {
         Superblock superblock = superblock(files);
-        return new Recovery(files, device(files, superblock, CacheLife.UNKNOWN, options)).replay();
+        return new Recovery(files, device(files, superblock, PageCacheIdentity.UNKNOWN, options))
+                .replay();
     }
 
     private static Device device(
-            DeviceFiles files, Superblock superblock, CacheLife life, LogOptions options)
+            DeviceFiles files,
+            Superblock superblock,
+            PageCacheIdentity cacheIdentity,
+            LogOptions options)
             throws IOException {
         return new Device(
                 superblock,
@@ -143,7 +151,7 @@ final class Recovery {
                 existing(files, SyncedMark.NAME),
                 TwinFile.open(files, DeviceTable.NAME, DeviceTable.MAGIC, DeviceTable.SNAPSHOTS),
                 TwinFile.open(files, MapRoot.NAME, MapRoot.MAGIC, MapRoot.SNAPSHOTS),
-                life,
+                cacheIdentity,
                 options.mapPages());
     }
 
@@ -187,9 +195,9 @@ final class Recovery {
         known = Math.max(known, root.position().number() - 1);
         LogScan scan =
                 new LogScan(device.superblock, device.log, device.segments, root.position(), known);
-        Foresight foresight = new Foresight();
-        LogPosition end = scan.walk(root.position(), foresight);
-        foresight.applyAll();
+        PrefetchingReplay replay = new PrefetchingReplay();
+        LogPosition end = scan.walk(root.position(), replay);
+        replay.applyAll();
         return new Found(device, table, end, scan.synced(), QueuedMark.read(device.mark), scan);
     }
 
@@ -218,28 +226,29 @@ final class Recovery {
                 // Dropped since. Its blocks still count in the root, and are yet to be given up.
                 int listed =
                         image.pages().stream().mapToInt(page -> page.number() + 1).max().orElse(0);
-                gone(image, image.index(), listed).restore(image);
-                for (List<MapRoot.IndexPart> index : image.past().layers()) {
-                    gone(image, index, 0).restore(index);
+                droppedMap(image, image.index(), listed).restore(image);
+                for (List<MapRoot.IndexPart> index : image.versions().layers()) {
+                    droppedMap(image, index, 0).restore(index);
                 }
             }
         }
     }
 
-    private BlockMap gone(MapRoot.MirrorImage image, List<MapRoot.IndexPart> index, int listed) {
+    private BlockMap droppedMap(
+            MapRoot.MirrorImage image, List<MapRoot.IndexPart> index, int listed) {
         Owner owner = new Owner(image.id(), image.birth());
         int indexed = index.stream().mapToInt(part -> part.number() + 1).max().orElse(0);
         long pages = Math.max(indexed * MapIndex.PAGES, listed);
-        BlockMap gone = new BlockMap(owner, 0, pages * Blocks.PER_PAGE, device, block -> 0);
-        device.dropped.add(gone);
-        return gone;
+        BlockMap droppedMap = new BlockMap(owner, 0, pages * Blocks.PER_PAGE, device, block -> 0);
+        device.dropped.add(droppedMap);
+        return droppedMap;
     }
 
     /**
      * Applies records a little after they were read. After a power cut no map is in memory, and
      * each may belong to another page: so the disk fetches many at once.
      */
-    private final class Foresight implements LogScan.Visitor {
+    private final class PrefetchingReplay implements LogScan.Visitor {
 
         private final ArrayDeque<Applicable> next = new ArrayDeque<>();
 
@@ -252,12 +261,12 @@ final class Recovery {
             // Records of mirrors that were dropped, or whose creation was lost, mean nothing.
             if (mirror != null && mirror.row.owner().equals(record.owner())) {
                 for (int page : record.changedPages()) {
-                    mirror.map.expect(page);
-                    mirror.past.expect(page);
+                    mirror.map.prefetch(page);
+                    mirror.versions.prefetch(page);
                 }
                 next.add(new Applicable(mirror, record, at));
             }
-            if (next.size() > AHEAD) {
+            if (next.size() > PREFETCH_RECORDS) {
                 applyNext();
             }
         }
@@ -279,15 +288,15 @@ final class Recovery {
      * The marks and what they were judged by go to disk as one: a crash before leaves both as they
      * were.
      */
-    private void settle(Found found) throws IOException {
-        if (found.cut()) {
+    private void recordOutcome(Found found) throws IOException {
+        if (found.lostSyncedRecords()) {
             LOG.warn(
                     "device {}: its log ends at record {} but was synced through {}: all its"
                             + " mirrors are suspect",
                     files.place(),
                     found.end.number(),
                     found.synced);
-        } else if (found.fellShort()) {
+        } else if (found.lostQueuedRecords()) {
             LOG.warn(
                     "device {}: its log ends at record {} but was written through {}: all its"
                             + " mirrors are suspect",
@@ -295,7 +304,7 @@ final class Recovery {
                     found.end.number(),
                     found.queued.through());
         }
-        if (found.mayLackWrites(device.life)) {
+        if (found.mayLackWrites(device.cacheIdentity)) {
             device.mirrors.values().forEach(mirror -> mirror.row = mirror.row.suspect());
         }
         // 1. What was found is durable, so that records may say so. 2. The verdict.
@@ -304,10 +313,10 @@ final class Recovery {
         if (!found.queued.equals(QueuedMark.NONE)) {
             QueuedMark.NONE.write(device.mark); // its numbers may be given again
         }
-        mend(device.root);
+        repair(device.root);
         try (TwinFile twin =
                 TwinFile.open(files, Superblock.NAME, Superblock.MAGIC, Superblock.VERSION)) {
-            mend(twin);
+            repair(twin);
         }
     }
 
@@ -321,15 +330,15 @@ final class Recovery {
         } catch (IOException e) {
             try {
                 device.table.replace(device.table(false, true, 0).encode(), device.version);
-            } catch (IOException unnoted) {
-                e.addSuppressed(unnoted);
+            } catch (IOException notRecorded) {
+                e.addSuppressed(notRecorded);
             }
             throw e;
         }
     }
 
-    private void mend(TwinFile twin) throws IOException {
-        if (twin.mend()) {
+    private void repair(TwinFile twin) throws IOException {
+        if (twin.repair()) {
             LOG.warn("device {}: one copy of {} was not whole, or behind", files.place(), twin);
         }
     }

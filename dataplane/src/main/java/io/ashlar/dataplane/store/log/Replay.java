@@ -30,14 +30,16 @@ final class Replay {
             case MAP_CHANGES -> storedChanges(mirror, record, payloadAt);
             case MAP_INDEX -> storedIndex(mirror, record, payloadAt);
             case CUT -> cut(mirror, record, at);
-            case KEEP -> mirror.past.only(CutsBody.decode(record.fields(), record.blocks()), 0);
+            case KEEP ->
+                    mirror.versions.retainOnly(
+                            SnapshotPointsBody.decode(record.fields(), record.blocks()), 0);
         }
     }
 
     private static void write(MirrorState mirror, LogRecord record, long at, long payloadAt) {
         ByteBuffer checksums = record.fields();
         for (int i = 0; i < record.blocks(); i++) {
-            mirror.past.keep(record.first() + i);
+            mirror.versions.keep(record.first() + i);
             mirror.map.put(
                     record.first() + i,
                     BlockEntry.DATA,
@@ -51,20 +53,21 @@ final class Replay {
     private static void zero(MirrorState mirror, LogRecord record, long at) {
         byte kind = record.trim() ? BlockEntry.HOLE : BlockEntry.ZERO;
         for (int i = 0; i < record.blocks(); i++) {
-            mirror.past.keep(record.first() + i);
+            mirror.versions.keep(record.first() + i);
             mirror.map.put(record.first() + i, kind, record.position().seq(), 0, 0);
         }
         changed(mirror, record, at);
     }
 
     private static void cut(MirrorState mirror, LogRecord record, long at) {
-        mirror.past.add(new Cut(new SnapshotId(record.first()), record.position()), record.layer());
+        mirror.versions.add(
+                new Cut(new SnapshotId(record.first()), record.position()), record.layer());
         sequenced(mirror, record, at);
     }
 
     /** A write does not bring what snapshots need of a stale block: only a copy does. */
     private static void changed(MirrorState mirror, LogRecord record, long at) {
-        if (mirror.past.cuts().isEmpty()) {
+        if (mirror.versions.cuts().isEmpty()) {
             mirror.stale.remove(new BlockRange(record.first(), record.blocks()));
         }
         sequenced(mirror, record, at);
@@ -95,13 +98,13 @@ final class Replay {
         for (int left = record.blocks(); left > 0; left--) {
             long block = base + entry.index();
             if (entry.index() != before) {
-                mirror.past.forget(block);
+                mirror.versions.forget(block);
             }
             BlockEntry version = entry;
             long at = version.kind() == BlockEntry.DATA ? next : 0;
             entry = left > 1 ? BlockEntry.read(body) : entry;
             if (left > 1 && entry.index() == version.index()) {
-                mirror.past.copy(block, version, at, entry.seq());
+                mirror.versions.copy(block, version, at, entry.seq());
             } else {
                 mirror.map.put(block, version.kind(), version.seq(), at, version.checksum());
                 mirror.stale.remove(new BlockRange(block, 1));
@@ -109,7 +112,7 @@ final class Replay {
             next += at == 0 ? 0 : Blocks.SIZE;
             before = version.index();
         }
-        mirror.past.copied(mirror.map.used() - pages);
+        mirror.versions.copied(mirror.map.used() - pages);
     }
 
     private static void relocate(MirrorState mirror, LogRecord record, long payloadAt) {
@@ -133,7 +136,7 @@ final class Replay {
      * the process did, the next need not store it again, and finds space for the others.
      */
     private static void stored(MirrorState mirror, LogRecord record, long payloadAt) {
-        BlockMap map = mirror.past.map(record.layer());
+        BlockMap map = mirror.versions.map(record.layer());
         MapPage page = map == null ? null : map.loaded((int) record.first());
         if (map == null || page == null || !page.dirty()) {
             return;
@@ -145,7 +148,7 @@ final class Replay {
 
     /** The same for what changed of a page since it was stored whole. */
     private static void storedChanges(MirrorState mirror, LogRecord record, long payloadAt) {
-        BlockMap map = mirror.past.map(record.layer());
+        BlockMap map = mirror.versions.map(record.layer());
         MapPage page = map == null ? null : map.loaded((int) record.first());
         if (map == null || page == null || !page.dirty() || !map.changesSuffice(page)) {
             return;
@@ -157,7 +160,7 @@ final class Replay {
 
     /** And for a part of the index. */
     private static void storedIndex(MirrorState mirror, LogRecord record, long payloadAt) {
-        BlockMap map = mirror.past.map(record.layer());
+        BlockMap map = mirror.versions.map(record.layer());
         if (map == null) {
             return;
         }
@@ -178,10 +181,11 @@ final class Replay {
         mirror.last = record.position();
         ByteBuffer body = record.fields();
         int cuts = Math.max(0, record.blocks() - 1);
-        int staleBytes = body.limit() - cuts * CutsBody.CUT_BYTES;
+        int staleBytes = body.limit() - cuts * SnapshotPointsBody.CUT_BYTES;
         mirror.stale = StaleBody.decode(body.slice(0, staleBytes).order(body.order()));
         if (record.blocks() > 0) {
-            mirror.past.only(CutsBody.decode(body.position(staleBytes), cuts), record.layer());
+            mirror.versions.retainOnly(
+                    SnapshotPointsBody.decode(body.position(staleBytes), cuts), record.layer());
         }
         // What it held before is no history that anyone could be rolled forward with.
         mirror.tail.restart(record.position().seq() + 1);
@@ -190,8 +194,9 @@ final class Replay {
 
     private static void repair(MirrorState mirror, LogRecord record, long payloadAt) {
         int checksum = record.fields().getInt();
-        mirror.past.keepUnsure(record.first());
-        mirror.map.put(record.first(), BlockEntry.DATA, record.position().seq(), payloadAt, checksum);
+        mirror.versions.keepUnsure(record.first());
+        mirror.map.put(
+                record.first(), BlockEntry.DATA, record.position().seq(), payloadAt, checksum);
     }
 
     private static void moveTail(MirrorState mirror, LogRecord record, long at, long payloadAt) {
@@ -200,7 +205,7 @@ final class Replay {
         ByteBuffer checksums = record.fields();
         for (int i = 0; checksums.hasRemaining(); i++) {
             long to = payloadAt + ((long) i << Blocks.SHIFT);
-            mirror.past.move(record.first() + i, BlockEntry.DATA, seq, to, checksums.getInt());
+            mirror.versions.move(record.first() + i, BlockEntry.DATA, seq, to, checksums.getInt());
         }
     }
 }

@@ -48,7 +48,7 @@ final class SegmentReader {
     }
 
     /** Whether the payload matches its checksums: one a block, or one for all of it. */
-    boolean payloadIsWhole(RecordFrame frame, long at) throws IOException {
+    boolean payloadIsIntact(RecordFrame frame, long at) throws IOException {
         if (frame.record().type().isOfMap()) {
             byte[] payload = new byte[frame.payloadBytes()];
             int n = copy(at + RecordFrame.payloadOffset(frame.bodyBytes()), payload);

@@ -62,7 +62,7 @@ final class Segments {
     private long mapPages;
 
     /** Pages for which space is kept, because a snapshot may need them. */
-    private long pagesToCome;
+    private long reservedPages;
 
     /** The generation of the durable root's position; no segment from there on is freed. */
     private long replayFrom;
@@ -95,9 +95,9 @@ final class Segments {
     }
 
     /** Has no more than the first so many, behind which none is in use. */
-    void limit(int most) {
-        free += most - count;
-        count = most;
+    void limit(int maxCount) {
+        free += maxCount - count;
+        count = maxCount;
     }
 
     /** One more than the number of the last that is in use. */
@@ -146,7 +146,7 @@ final class Segments {
      * fifth of it at most.
      */
     long keptBlocks() {
-        return liveBlocks + tailBlocks + blocksOf(mapPages + pagesToCome);
+        return liveBlocks + tailBlocks + blocksOf(mapPages + reservedPages);
     }
 
     /** What so many pages of maps take in the log. */
@@ -325,8 +325,8 @@ final class Segments {
     }
 
     /** Counts pages for which space is kept, because a snapshot may need them. */
-    void countPagesToCome(int change) {
-        pagesToCome += change;
+    void countReservedPages(int change) {
+        reservedPages += change;
     }
 
     /** How many pages the maps have. */
@@ -335,13 +335,13 @@ final class Segments {
     }
 
     /** Keeps what lies at these places, 0 for none, from being overwritten while it is read. */
-    void pin(long... places) {
-        eachSegment(places, segment -> pins[segment]++);
+    void pin(long... offsets) {
+        eachSegment(offsets, segment -> pins[segment]++);
     }
 
     /** The read of these places is done. */
-    void unpin(long... places) {
-        eachSegment(places, this::unpin);
+    void unpin(long... offsets) {
+        eachSegment(offsets, this::unpin);
     }
 
     private void unpin(int segment) {
@@ -352,9 +352,9 @@ final class Segments {
     }
 
     /** Once for places in a row that are in the same segment. */
-    private void eachSegment(long[] places, IntConsumer action) {
+    private void eachSegment(long[] offsets, IntConsumer action) {
         int previous = -1;
-        for (long at : places) {
+        for (long at : offsets) {
             int segment = at == 0 ? previous : of(at);
             if (segment != previous) {
                 action.accept(segment);

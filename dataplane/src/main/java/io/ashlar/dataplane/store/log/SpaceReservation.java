@@ -15,7 +15,7 @@ final class SpaceReservation {
     private final DeviceFile log;
     private final Segments segments;
     private final IntSupplier ahead;
-    private int taken;
+    private int preallocated;
     private boolean scarce;
 
     /** Keeps space for {@code ahead} free segments, from the first call of {@link #extend} on. */
@@ -25,11 +25,11 @@ final class SpaceReservation {
         this.ahead = ahead;
         // Some file systems, when full, refuse to set aside again what they have given already.
         long given = log.reserved() / segments.segmentBytes();
-        this.taken = Math.clamp(given, segments.usedUpTo(), segments.planned());
+        this.preallocated = Math.clamp(given, segments.usedUpTo(), segments.planned());
     }
 
     /** The same between two of its calls: while space is scarce only those ask for more. */
-    void keepUp() throws IOException {
+    void extendUnlessScarce() throws IOException {
         if (!scarce) {
             extend();
         }
@@ -37,30 +37,30 @@ final class SpaceReservation {
 
     /** To be called before the log goes on. Costs nothing while enough is taken. */
     void extend() throws IOException {
-        int before = taken;
+        int before = preallocated;
         boolean refused = false;
-        while (!refused && taken < segments.planned() && wantsMore(before)) {
-            refused = !log.reserve(segments.start(taken), segments.segmentBytes());
-            taken += refused ? 0 : 1;
+        while (!refused && preallocated < segments.planned() && wantsMore(before)) {
+            refused = !log.reserve(segments.start(preallocated), segments.segmentBytes());
+            preallocated += refused ? 0 : 1;
         }
         if (refused || scarce) {
-            segments.limit(refused ? taken : segments.planned());
+            segments.limit(refused ? preallocated : segments.planned());
             scarce = refused;
         }
     }
 
     /** Gives back all behind so many segments. The log is longer, and nothing there is in use. */
-    void cutTo(int count) throws IOException {
+    void truncateTo(int count) throws IOException {
         log.truncate(segments.start(count));
-        taken = Math.min(taken, count);
+        preallocated = Math.min(preallocated, count);
         if (scarce) {
-            segments.limit(taken);
+            segments.limit(preallocated);
         }
     }
 
     /** While space is scarce one is tried each time, else nobody would learn of its end. */
     private boolean wantsMore(int before) {
-        int free = segments.free() - (segments.count() - taken);
-        return free < ahead.getAsInt() || (scarce && taken == before);
+        int free = segments.free() - (segments.count() - preallocated);
+        return free < ahead.getAsInt() || (scarce && preallocated == before);
     }
 }

@@ -57,7 +57,7 @@ record StoredPage(
     }
 
     /** Has the disk fetch it, and waits for nothing. */
-    void expect(CachedBytes disk) {
+    void prefetch(CachedBytes disk) {
         if (at != 0) {
             disk.fetch(Blocks.SIZE, at, bytes -> {});
         }
@@ -67,7 +67,7 @@ record StoredPage(
     }
 
     /** Whether all of it can be read and matches. */
-    boolean isWhole(ByteSource log) throws IOException {
+    boolean isIntact(ByteSource log) throws IOException {
         return wholeBytes(log).isPresent() && changesBytes(log).isPresent();
     }
 

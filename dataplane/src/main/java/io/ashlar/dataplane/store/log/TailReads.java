@@ -64,17 +64,17 @@ final class TailReads {
         int segment = device.segments.of(at);
         SegmentReader reader =
                 new SegmentReader(
-                        device.legible,
+                        device.readable,
                         device.segments.start(segment) + device.segments.segmentBytes(),
                         device.segments.salt(segment));
         Optional<RecordFrame> found = reader.record(at);
-        if (found.isEmpty() || !reader.payloadIsWhole(found.get(), at)) {
+        if (found.isEmpty() || !reader.payloadIsIntact(found.get(), at)) {
             return Optional.empty();
         }
         RecordFrame frame = found.get();
         byte[] bytes = new byte[frame.payloadBytes()];
         long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
-        return device.legible.read(ByteBuffer.wrap(bytes), payloadAt) < bytes.length
+        return device.readable.read(ByteBuffer.wrap(bytes), payloadAt) < bytes.length
                 ? Optional.empty()
                 : Optional.of(write(frame.record(), bytes));
     }

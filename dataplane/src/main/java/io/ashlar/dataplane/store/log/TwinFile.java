@@ -24,7 +24,7 @@ final class TwinFile implements AutoCloseable {
 
     private static final int HEADER = 32;
     private static final int MAX_BODY = Integer.MAX_VALUE - 64;
-    private static final long LEAST_RESERVED = 1 << 20;
+    private static final long MIN_RESERVED = 1 << 20;
 
     private final String name;
     private final int magic;
@@ -39,7 +39,7 @@ final class TwinFile implements AutoCloseable {
     private long reserved;
 
     /** Whether who wrote the newest copy may have ended before it was synced. */
-    private boolean loose;
+    private boolean maybeUnsynced;
 
     /** Which copy surely holds the newest content: the other one is written first. */
     private int newest = 1;
@@ -95,7 +95,7 @@ final class TwinFile implements AutoCloseable {
         Copy copy = (newest == 0 ? a : b).orElseThrow(this::damaged);
         generation = copy.generation;
         found = copy.version;
-        loose = true;
+        maybeUnsynced = true;
         return copy.body.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -112,7 +112,7 @@ final class TwinFile implements AutoCloseable {
     }
 
     /** Makes both copies whole and alike again from the newest; whether that was needed. */
-    boolean mend() throws IOException {
+    boolean repair() throws IOException {
         if (agrees()) {
             return false;
         }
@@ -135,9 +135,9 @@ final class TwinFile implements AutoCloseable {
     }
 
     private void write(byte[] body) throws IOException {
-        if (loose) {
+        if (maybeUnsynced) {
             copies[newest].sync();
-            loose = false;
+            maybeUnsynced = false;
         }
         generation++;
         reserveFor((long) HEADER + body.length);
@@ -153,7 +153,7 @@ final class TwinFile implements AutoCloseable {
     /** Space to grow into: on a full file system the device goes on, and so does its content. */
     private void reserveFor(long length) throws IOException {
         if (length > reserved / 2) {
-            reserved = Math.max(LEAST_RESERVED, 4 * length);
+            reserved = Math.max(MIN_RESERVED, 4 * length);
             for (DeviceFile copy : copies) {
                 boolean _ = copy.reserve(0, reserved); // if not, the write finds out
             }
@@ -176,9 +176,9 @@ final class TwinFile implements AutoCloseable {
 
     /** What the disk cannot read is no whole copy: the other one may be. */
     private Optional<Copy> copy(DeviceFile file) throws IOException {
-        ByteSource legible = file.legible();
+        ByteSource readable = file.legible();
         ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.LITTLE_ENDIAN);
-        if (legible.read(header, 0) < HEADER || header.getInt(0) != magic) {
+        if (readable.read(header, 0) < HEADER || header.getInt(0) != magic) {
             return Optional.empty();
         }
         int length = header.getInt(16);
@@ -186,7 +186,7 @@ final class TwinFile implements AutoCloseable {
             return Optional.empty();
         }
         ByteBuffer image = ByteBuffer.allocate(HEADER + length).order(ByteOrder.LITTLE_ENDIAN);
-        if (legible.read(image, 0) < HEADER + length) {
+        if (readable.read(image, 0) < HEADER + length) {
             return Optional.empty();
         }
         image.flip();

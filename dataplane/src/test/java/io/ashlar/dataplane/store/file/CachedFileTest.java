@@ -73,7 +73,7 @@ final class CachedFileTest {
 
     /** What is not there stays so however often it is asked for, until it is fetched. */
     @Test
-    void asksTheDiskForNothingUnlessItIsToFetch() throws Exception {
+    void onlyFetchStartsDiskIo() throws Exception {
         try (CachedFile cached = open()) {
             dropFromCache();
             for (int i = 0; i < 10; i++) {

@@ -73,15 +73,15 @@ final class DirectWriterTest implements WriteQueue {
     }
 
     @Test
-    void appendsWaitForNothingAndAreUnsettledMeanwhile() throws IOException {
+    void appendsDoNotBlockAndCountAsInFlight() throws IOException {
         assertTrue(write(1) && write(2));
 
         assertEquals(2, queued.size());
-        assertFalse(writer.isUnsettled(0, BYTES) || writer.isUnsettled(3 * BYTES, 1));
-        assertTrue(writer.isUnsettled(0, BYTES + 1) && writer.isUnsettled(3 * BYTES - 1, 1));
+        assertFalse(writer.isInFlight(0, BYTES) || writer.isInFlight(3 * BYTES, 1));
+        assertTrue(writer.isInFlight(0, BYTES + 1) && writer.isInFlight(3 * BYTES - 1, 1));
         writer.settle();
         assertTrue(queued.isEmpty());
-        assertFalse(writer.isUnsettled(0, Long.MAX_VALUE));
+        assertFalse(writer.isInFlight(0, Long.MAX_VALUE));
     }
 
     @Test
@@ -105,11 +105,11 @@ final class DirectWriterTest implements WriteQueue {
         assertEquals(3, queued.size());
         writer.reclaim(memory.slice(2 * BYTES - 1, 1));
         assertEquals(List.of(0L), List.copyOf(queued));
-        assertTrue(writer.isUnsettled(0, 1));
+        assertTrue(writer.isInFlight(0, 1));
     }
 
     @Test
-    void theWritersWaitForItsMemoryIsHeldAgainstTheDisk() throws IOException {
+    void waitingForBufferMemoryCountsAsDiskLatency() throws IOException {
         diskNanos = 1_000_000_000;
         assertTrue(write(0));
         writer.reclaim(page(0));
@@ -119,7 +119,7 @@ final class DirectWriterTest implements WriteQueue {
     }
 
     @Test
-    void theWaitOfASyncIsNot() throws IOException {
+    void waitingInASyncDoesNotCountAsDiskLatency() throws IOException {
         diskNanos = 1_000_000_000;
         assertTrue(write(0));
         writer.settle();
@@ -128,7 +128,7 @@ final class DirectWriterTest implements WriteQueue {
     }
 
     @Test
-    void whatFailsOrFallsShortGoesThroughTheCacheAndSoDoTheNext() throws IOException {
+    void aFailedOrShortWriteAndLaterWritesUseThePageCache() throws IOException {
         outcomes.put(2L * BYTES, -5L);
         outcomes.put(0L, 512L);
         assertTrue(write(0) && write(1) && write(2));
@@ -140,7 +140,7 @@ final class DirectWriterTest implements WriteQueue {
     }
 
     @Test
-    void whatTheKernelRefusesIsInTheCacheBeforeItIsAnswered() throws IOException {
+    void aRejectedWriteIsInThePageCacheBeforeItIsAcknowledged() throws IOException {
         refusesAtOnce = true;
         assertTrue(write(0));
         assertEquals(List.of(0L), cached);
@@ -167,6 +167,6 @@ final class DirectWriterTest implements WriteQueue {
         broken = false;
         assertFalse(write(1));
         assertThrows(IOException.class, writer::settle);
-        assertTrue(writer.isUnsettled(0, 1));
+        assertTrue(writer.isInFlight(0, 1));
     }
 }

@@ -138,7 +138,7 @@ final class UncachedWritesTest {
 
     /** As when a disk is mounted over the directory. */
     @Test
-    void aFileThatTakesItsNameIsLeftAlone() throws IOException {
+    void aNewFileAtTheSamePathIsNotWritten() throws IOException {
         Files.move(directory.resolve("log"), directory.resolve("moved"));
         Path other = Files.createFile(directory.resolve("log"));
         uncached.write(fresh(0, MOST), 0);
@@ -156,7 +156,7 @@ final class UncachedWritesTest {
 
     /** Recent kernels allow direct I/O on tmpfs, too. */
     @Test
-    void anotherFileSystemGetsNoneQueued() throws IOException {
+    void anUnsupportedFileSystemGetsNoDirectWrites() throws IOException {
         Path memory = Path.of("/dev/shm");
         assumeTrue(Files.isWritable(memory) && Files.getFileStore(memory).type().equals("tmpfs"));
         Path elsewhere = Files.createTempDirectory(memory, "ashlar-");

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A device on one thread: its sync is done when the test says so. */
-final class BenchDevice implements Errands {
+final class BenchDevice implements IoTaskRunner {
 
     static final LogOptions OPTIONS = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 6, 1);
 
@@ -25,18 +25,18 @@ final class BenchDevice implements Errands {
 
     private final DeviceCore core;
     private final Device device;
-    private final ArrayDeque<Errand> syncs = new ArrayDeque<>();
+    private final ArrayDeque<IoTask> syncs = new ArrayDeque<>();
 
-    BenchDevice(DeviceFiles files, Surroundings surroundings) throws IOException {
-        this(files, surroundings, OPTIONS);
+    BenchDevice(DeviceFiles files, DeviceEnvironment environment) throws IOException {
+        this(files, environment, OPTIONS);
     }
 
-    BenchDevice(DeviceFiles files, Surroundings surroundings, LogOptions options)
+    BenchDevice(DeviceFiles files, DeviceEnvironment environment, LogOptions options)
             throws IOException {
-        Recovery.Opened opened = Recovery.open(files, Samples.CLUSTER, surroundings, options);
+        Recovery.Opened opened = Recovery.open(files, Samples.CLUSTER, environment, options);
         device = opened.device();
         LEFT_BEHIND.register(this, device.cache::close);
-        core = new DeviceCore(opened, surroundings, options, this);
+        core = new DeviceCore(opened, environment, options, this);
     }
 
     List<StoredMirror> recovered() {
@@ -53,8 +53,8 @@ final class BenchDevice implements Errands {
     }
 
     /** Reads past the device's thread. */
-    QuickReads quickReads(DiskReads disk, QuickReads.Otherwise otherwise) {
-        return core.quickReads(disk, otherwise);
+    FastPathReads fastPathReads(DiskReads disk, FastPathReads.Fallback fallback) {
+        return core.fastPathReads(disk, fallback);
     }
 
     /** Asks; answers come in the list, at once or after {@link #flush} or {@link #sync}. */
@@ -66,18 +66,18 @@ final class BenchDevice implements Errands {
 
     void flush() {
         core.flush();
-        core.goOn();
+        core.runBackgroundStep();
     }
 
     /** Does the sync that is under way, if any, and takes it in. */
     void sync() {
-        Optional.ofNullable(syncs.poll()).ifPresent(this::carryOut);
+        Optional.ofNullable(syncs.poll()).ifPresent(this::execute);
         flush();
     }
 
     /** What it says it has room for. */
     long roomBytes() {
-        return core.roomBytes();
+        return core.availableBytes();
     }
 
     /** Whether requests wait for space. */
@@ -122,26 +122,26 @@ final class BenchDevice implements Errands {
     }
 
     @Override
-    public void read(Errand errand) {
-        carryOut(errand);
+    public void read(IoTask task) {
+        execute(task);
     }
 
     @Override
-    public void aside(Errand errand) {
-        carryOut(errand);
+    public void background(IoTask task) {
+        execute(task);
     }
 
     @Override
-    public void sync(Errand errand) {
-        syncs.add(errand);
+    public void sync(IoTask task) {
+        syncs.add(task);
     }
 
-    private void carryOut(Errand errand) {
+    private void execute(IoTask task) {
         try {
-            errand.run();
-            core.end(errand);
+            task.run();
+            core.end(task);
         } catch (IOException e) {
-            core.endWith(errand, e);
+            core.endWithError(task, e);
         }
     }
 }

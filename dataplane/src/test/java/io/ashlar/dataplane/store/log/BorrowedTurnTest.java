@@ -44,9 +44,9 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
                 LogStore.open(
                         new FaultyFiles(DirectoryFiles.hold(directory), this),
                         Samples.CLUSTER,
-                        Surroundings.of(directory),
+                        DeviceEnvironment.of(directory),
                         LogOptions.DEFAULT);
-        new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 512)));
+        new BlockingClient(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 512)));
     }
 
     @AfterEach
@@ -112,11 +112,12 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     }
 
     @Test
-    void aSmallWriteButNoLargeOne() throws Exception {
+    void onlySmallWritesRunOnTheLender() throws Exception {
         writeUntilItBorrows();
         assertEquals(
                 new StoreAnswer.Blocks(Samples.payload(seq, 1)),
-                new Asker(store).ask(Samples.M1, new StoreRequest.Read(Samples.range(0, 1))));
+                new BlockingClient(store)
+                        .ask(Samples.M1, new StoreRequest.Read(Samples.range(0, 1))));
         assertFalse(doneHere(blocks(257)));
     }
 
@@ -133,7 +134,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     }
 
     @Test
-    void nothingWhileTheDiskIsSlow() throws Exception {
+    void nothingRunsOnTheLenderWhileTheDiskIsSlow() throws Exception {
         writeUntilItBorrows();
         slow = true;
         boolean _ = doneHere(blocks(1));
@@ -144,7 +145,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     }
 
     @Test
-    void whatTheLenderRefusesIsDoneAllTheSame() throws Exception {
+    void workThatTheLenderRefusesRunsOnTheDeviceThread() throws Exception {
         writeUntilItBorrows();
         refuses = true;
         assertFalse(doneHere(blocks(1)));

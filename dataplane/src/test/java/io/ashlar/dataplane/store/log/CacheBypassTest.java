@@ -22,13 +22,13 @@ final class CacheBypassTest {
 
     private boolean takes(int recordBytes, MirrorId... records) {
         for (MirrorId mirror : records) {
-            bypass.gathered(mirror, recordBytes);
+            bypass.recordAppend(mirror, recordBytes);
         }
-        return bypass.takes(records.length * (recordBytes + FRAME));
+        return bypass.bypasses(records.length * (recordBytes + FRAME));
     }
 
     @Test
-    void aLargeBatchIsTakenUnlessSomebodyIsGoingToReadIt() {
+    void aLargeBatchBypassesTheCacheUnlessReadsAreExpected() {
         assertTrue(takes(LONG, UNREAD, UNREAD));
         assertFalse(takes(LONG, READ, READ));
         assertFalse(takes(LONG, UNREAD, UNREAD, READ));
@@ -37,7 +37,7 @@ final class CacheBypassTest {
     }
 
     @Test
-    void aLongStreamIsTakenUntilItsMirrorIsReadAgain() {
+    void aLongStreamBypassesTheCacheUntilItsMirrorIsRead() {
         for (int round = 0; round < 2; round++) {
             for (long bytes = 0; bytes < CacheBypass.STREAM_BYTES; bytes += 2 * LONG) {
                 assertFalse(takes(LONG, READ, READ));
@@ -50,9 +50,9 @@ final class CacheBypassTest {
     @Test
     void shortRecordsStayInTheCacheHoweverManyTheyAre() {
         for (int i = 0; i < 100; i++) {
-            bypass.gathered(UNREAD, 4096);
+            bypass.recordAppend(UNREAD, 4096);
         }
-        assertFalse(bypass.takes(100 * 4096));
+        assertFalse(bypass.bypasses(100 * 4096));
     }
 
     @Test

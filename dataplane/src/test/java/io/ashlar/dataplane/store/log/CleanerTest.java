@@ -31,7 +31,7 @@ class CleanerTest {
         BenchDevice device =
                 new BenchDevice(
                         disk,
-                        new Surroundings(Samples.boot("boot-1"), () -> 5),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, pagesInMemory, 1));
         device.settle(
                 Samples.M1,
@@ -66,7 +66,7 @@ class CleanerTest {
     @Test
     void readsFewMapsInOneStep() throws IOException {
         BenchDevice device = device(PAGES_IN_MEMORY);
-        PageCache cache = device.device().cache;
+        MapPageCache cache = device.device().cache;
         Random random = new Random(1);
         long most = 0;
         for (int seq = 1; seq <= 8_000; seq++) {

@@ -29,7 +29,7 @@ final class CrashCheck {
     /** The first thing that is wrong after the power went, or only the process died. */
     Optional<String> violation(ForgetfulDisk left, int done, boolean powerLost, long salt)
             throws IOException {
-        Surroundings after = surroundings(powerLost ? bootAfterPowerLoss : "boot-1", salt);
+        DeviceEnvironment after = environment(powerLost ? bootAfterPowerLoss : "boot-1", salt);
         BenchDevice device;
         try {
             device = new BenchDevice(left, after);
@@ -48,12 +48,12 @@ final class CrashCheck {
                 return wrong.map(w -> "mirror " + e.getKey() + " after " + done + ": " + w);
             }
         }
-        return (salt & 3) == 0 ? goesOn(device, left, salt) : Optional.empty();
+        return (salt & 3) == 0 ? keepsWorking(device, left, salt) : Optional.empty();
     }
 
-    static Surroundings surroundings(String bootId, long salt) {
+    static DeviceEnvironment environment(String bootId, long salt) {
         java.util.Random random = new java.util.Random(salt);
-        return new Surroundings(Samples.boot(bootId), random::nextLong);
+        return new DeviceEnvironment(Samples.boot(bootId), random::nextLong);
     }
 
     private static Optional<String> absence(MirrorHistory history, int done) {
@@ -119,7 +119,7 @@ final class CrashCheck {
     }
 
     /** What is written and synced after the crash outlives the next one. */
-    private static Optional<String> goesOn(BenchDevice device, ForgetfulDisk disk, long salt)
+    private static Optional<String> keepsWorking(BenchDevice device, ForgetfulDisk disk, long salt)
             throws IOException {
         for (StoredMirror mirror : device.recovered()) {
             StoreAnswer answer =
@@ -139,7 +139,7 @@ final class CrashCheck {
             while (cursor.advance()) {}
             BenchDevice again =
                     new BenchDevice(
-                            cursor.crashed(ForgetfulDisk.NONE), surroundings("boot-3", salt + 1));
+                            cursor.crashed(ForgetfulDisk.NONE), environment("boot-3", salt + 1));
             StoredMirror later =
                     again.recovered().stream()
                             .filter(m -> m.id().equals(mirror.id()))

@@ -26,7 +26,7 @@ class CrashEnumerationTest {
     private int states;
 
     @Test
-    void whatWasFlushedIsThereAndWhatRemainsIsAPrefix() throws IOException {
+    void recoveryYieldsAPrefixThatIncludesAllFlushedWrites() throws IOException {
         for (long seed = 1; seed <= 2; seed++) {
             Optional<String> wrong = enumerate(seed, FaultyFiles.Fault.NONE, "boot-2", 512);
             assertEquals(Optional.empty(), wrong, "seed " + seed);
@@ -40,7 +40,7 @@ class CrashEnumerationTest {
             long seed, FaultyFiles.Fault fault, String bootAfterPowerLoss, int unit)
             throws IOException {
         CrashWorkload workload =
-                new CrashWorkload(seed, fault, CrashCheck.surroundings("boot-1", seed), unit);
+                new CrashWorkload(seed, fault, CrashCheck.environment("boot-1", seed), unit);
         workload.run(STEPS);
         CrashCheck check = new CrashCheck(workload, bootAfterPowerLoss);
         ForgetfulDisk.Cursor cursor = workload.disk.new Cursor();

@@ -39,7 +39,7 @@ final class CrashWorkload {
 
     private final Random random;
     private final DeviceFiles files;
-    private final Surroundings surroundings;
+    private final DeviceEnvironment environment;
     private final LogOptions options;
     private final List<Pending> pending = new ArrayList<>();
     private BenchDevice device;
@@ -48,7 +48,7 @@ final class CrashWorkload {
     /** An answer that is waited for, and what it will promise. */
     private record Pending(List<StoreAnswer> answer, Runnable then) {}
 
-    CrashWorkload(long seed, FaultyFiles.Fault fault, Surroundings surroundings, int unit)
+    CrashWorkload(long seed, FaultyFiles.Fault fault, DeviceEnvironment environment, int unit)
             throws IOException {
         this.random = new Random(seed);
         ForgetfulDisk fresh = new ForgetfulDisk();
@@ -57,9 +57,9 @@ final class CrashWorkload {
                 new Superblock(Samples.DEVICE, Samples.CLUSTER, 12L * SEGMENT, SEGMENT, unit));
         this.disk = fresh.settled();
         this.files = new FaultyFiles(disk, fault);
-        this.surroundings = surroundings;
+        this.environment = environment;
         this.options = seed % 2 == 0 ? BenchDevice.AHEAD : BenchDevice.OPTIONS;
-        this.device = new BenchDevice(files, surroundings, options);
+        this.device = new BenchDevice(files, environment, options);
         create(Samples.M1);
         create(Samples.M2);
     }
@@ -272,7 +272,7 @@ final class CrashWorkload {
         int from = now();
         device.close();
         takeAnswers();
-        device = new BenchDevice(files, surroundings, options);
+        device = new BenchDevice(files, environment, options);
         mayBeClean.add(new int[] {from, now()});
     }
 }

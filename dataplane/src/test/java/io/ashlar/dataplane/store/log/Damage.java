@@ -85,7 +85,7 @@ public enum Damage {
     }
 
     private long inLog(DeviceFiles files) throws IOException {
-        Recovery.Found found = Recovery.look(files, OPTIONS);
+        Recovery.Found found = Recovery.inspect(files, OPTIONS);
         Device device = found.device();
         try {
             MapRoot root = MapRoot.decode(device.root);

@@ -68,7 +68,7 @@ class DamageTest {
     }
 
     private static BenchDevice open(ForgetfulDisk disk) throws IOException {
-        return new BenchDevice(disk, CrashCheck.surroundings("boot-1", 9));
+        return new BenchDevice(disk, CrashCheck.environment("boot-1", 9));
     }
 
     @Test
@@ -140,17 +140,17 @@ class DamageTest {
     }
 
     @Test
-    void bothCopiesOfASmallFileAreMendedFromTheOther() throws IOException {
+    void eitherCopyOfATwinFileIsRepairedFromTheOther() throws IOException {
         for (String file : List.of("device-a", "device-b", "map-a", "map-b", "table-a")) {
             byte[] whole = disk.content(file);
             ForgetfulDisk damaged = disk.settled();
             damaged.flip(file, 300);
             open(damaged).close();
             if (!file.startsWith("table")) {
-                byte[] mended = damaged.content(file);
+                byte[] repaired = damaged.content(file);
                 assertArrayEquals(
                         Arrays.copyOfRange(whole, 32, whole.length),
-                        Arrays.copyOfRange(mended, 32, mended.length),
+                        Arrays.copyOfRange(repaired, 32, repaired.length),
                         file);
             }
         }

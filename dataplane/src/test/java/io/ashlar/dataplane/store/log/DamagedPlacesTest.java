@@ -56,7 +56,7 @@ class DamagedPlacesTest {
     }
 
     private BenchDevice open() throws IOException {
-        return new BenchDevice(disk, CrashCheck.surroundings("boot-1", 9));
+        return new BenchDevice(disk, CrashCheck.environment("boot-1", 9));
     }
 
     private static int blockOf(int seq) {
@@ -117,7 +117,7 @@ class DamagedPlacesTest {
 
     @ParameterizedTest
     @CsvSource({"ONE_SUPERBLOCK,device", "ONE_TABLE,table", "ONE_ROOT,map"})
-    void oneOfTwoCopiesIsMendedFromTheOther(Damage damage, String file) throws IOException {
+    void oneOfTwoCopiesIsRepairedFromTheOther(Damage damage, String file) throws IOException {
         damage.to(disk);
         assertFalse(Arrays.equals(disk.content(file + "-a"), disk.content(file + "-b")));
         BenchDevice device = open();
@@ -159,7 +159,7 @@ class DamagedPlacesTest {
                 "PADDING",
                 "MAP_INDEX"
             })
-    void whatNobodyNeedsDoesNoHarm(Damage damage) throws IOException {
+    void damageToUnusedBytesIsHarmless(Damage damage) throws IOException {
         damage.to(disk);
         BenchDevice device = open();
         assertFalse(device.recovered().getFirst().standing().suspect());
@@ -177,7 +177,7 @@ class DamagedPlacesTest {
     @EnumSource(
             value = Damage.class,
             names = {"PAYLOAD", "OLD_PAYLOAD"})
-    void aBadBlockSaysSoUntilItIsRepaired(Damage damage) throws IOException {
+    void aBadBlockIsReportedUntilItIsRepaired(Damage damage) throws IOException {
         damage.to(disk);
         BenchDevice device = open();
         StoreAnswer.Corrupt found = readAll(device);
@@ -259,7 +259,7 @@ class DamagedPlacesTest {
     void aBlockThatTheDiskCannotReadIsABadBlock(Damage damage) throws IOException {
         AtomicBoolean broken = new AtomicBoolean(true);
         FaultyFiles files = new FaultyFiles(disk, unreadable(damage.at(disk), broken::get));
-        BenchDevice device = new BenchDevice(files, CrashCheck.surroundings("boot-1", 9));
+        BenchDevice device = new BenchDevice(files, CrashCheck.environment("boot-1", 9));
         StoreAnswer.Corrupt found = readAll(device);
         assertEquals(1, found.bad().length);
         assertContent(device, CHANGES, found.bad());
@@ -281,7 +281,7 @@ class DamagedPlacesTest {
     @EnumSource(
             value = Damage.class,
             names = {"PAYLOAD", "OLD_PAYLOAD"})
-    void verifyingLooksPastThePageCache(Damage damage) throws IOException {
+    void verifyingBypassesThePageCache(Damage damage) throws IOException {
         BenchDevice device = open();
         assertInstanceOf(StoreAnswer.Verified.class, verify(device));
         disk.rotUnderCache("log", damage.at(disk) * 8);
@@ -297,7 +297,7 @@ class DamagedPlacesTest {
     @EnumSource(
             value = Damage.class,
             names = {"MAP_PAGE", "MAP_CHANGES", "MAP_INDEX"})
-    void whatRottedOfAMapOnTheDiskIsStoredAnew(Damage damage) throws IOException {
+    void aMapPageThatIsDamagedOnDiskIsRewritten(Damage damage) throws IOException {
         BenchDevice device = open();
         Object before = stored(device, damage);
         disk.rotUnderCache("log", damage.at(disk) * 8);

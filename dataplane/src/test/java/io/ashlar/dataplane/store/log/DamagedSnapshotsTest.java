@@ -54,7 +54,7 @@ class DamagedSnapshotsTest {
         change(KEPT);
         done(write(1, ++seq, new Change.Snapshot(CUT.snapshot()), 2));
         change(REWRITTEN);
-        while (mirror().past.maps().getLast().index().get(0) == null) {
+        while (mirror().versions.maps().getLast().index().get(0) == null) {
             change(300); // until a checkpoint has stored the maps
         }
         device.close();
@@ -62,7 +62,7 @@ class DamagedSnapshotsTest {
     }
 
     private void open() throws IOException {
-        device = new BenchDevice(disk, CrashCheck.surroundings("boot-1", 9));
+        device = new BenchDevice(disk, CrashCheck.environment("boot-1", 9));
     }
 
     private void change(int block) {
@@ -100,7 +100,7 @@ class DamagedSnapshotsTest {
 
     @Test
     void aBadOldVersionIsNoBadBlock() {
-        long at = mirror().past.asOf(REWRITTEN, CUT.at().seq()).at(REWRITTEN);
+        long at = mirror().versions.asOf(REWRITTEN, CUT.at().seq()).at(REWRITTEN);
         disk.flip("log", at * Byte.SIZE);
         assertBadAsOf(REWRITTEN);
         assertGoodAsOf(KEPT, payload(2, 1));
@@ -110,7 +110,7 @@ class DamagedSnapshotsTest {
 
     @Test
     void aBadPageOfOldVersionsHarmsThemAlone() throws IOException {
-        StoredPage page = Objects.requireNonNull(mirror().past.maps().getLast().index().get(0));
+        StoredPage page = Objects.requireNonNull(mirror().versions.maps().getLast().index().get(0));
         assertEquals(0, page.at(), "few old versions take a whole page");
         disk.flip("log", page.changesAt() * Byte.SIZE);
         open();
@@ -121,7 +121,7 @@ class DamagedSnapshotsTest {
         for (int i = 0; i < 10; i++) {
             device.flush();
         }
-        assertEquals(1, mirror().past.maps().size());
+        assertEquals(1, mirror().versions.maps().size());
     }
 
     /** Which seq a lost block had nobody knows: it must not come back as newer than a snapshot. */
@@ -178,14 +178,14 @@ class DamagedSnapshotsTest {
 
     @Test
     void aBadOldVersionIsCopiedAsLostAndTheBlockAsItIs() {
-        long at = mirror().past.asOf(REWRITTEN, CUT.at().seq()).at(REWRITTEN);
+        long at = mirror().versions.asOf(REWRITTEN, CUT.at().seq()).at(REWRITTEN);
         disk.flip("log", at * Byte.SIZE);
         assertCopies(PageImage.LOST);
     }
 
     @Test
-    void whatABadPageOfOldVersionsKnewIsCopiedAsUnsure() throws IOException {
-        StoredPage page = Objects.requireNonNull(mirror().past.maps().getLast().index().get(0));
+    void theVersionsOfADamagedLayerPageAreCopiedAsUnsure() throws IOException {
+        StoredPage page = Objects.requireNonNull(mirror().versions.maps().getLast().index().get(0));
         disk.flip("log", page.changesAt() * Byte.SIZE);
         open();
         assertCopies(PageImage.UNSURE);

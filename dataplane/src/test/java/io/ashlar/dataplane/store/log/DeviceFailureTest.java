@@ -96,7 +96,8 @@ class DeviceFailureTest {
                     }
                 };
         try (LogStore store = open(hanging)) {
-            new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
+            new BlockingClient(store)
+                    .done(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
             readOnly = true;
             store.submitPlugged(
                     Samples.M1,
@@ -117,27 +118,27 @@ class DeviceFailureTest {
         return LogStore.open(
                 new FaultyFiles(DirectoryFiles.hold(directory), fault),
                 Samples.CLUSTER,
-                Surroundings.of(directory),
+                DeviceEnvironment.of(directory),
                 OPTIONS);
     }
 
-    private static void fill(Asker asker, MirrorId mirror) {
-        asker.done(mirror, new StoreRequest.Create(Samples.label(mirror.value(), 1000)));
-        asker.done(mirror, Samples.write(1, 1, 3, Samples.payload(1, 1)));
-        asker.done(mirror, new StoreRequest.Sync());
+    private static void fill(BlockingClient client, MirrorId mirror) {
+        client.done(mirror, new StoreRequest.Create(Samples.label(mirror.value(), 1000)));
+        client.done(mirror, Samples.write(1, 1, 3, Samples.payload(1, 1)));
+        client.done(mirror, new StoreRequest.Sync());
     }
 
     @Test
     void aDiskThatTurnsReadOnlyFailsTheDeviceAndEveryMirrorOnIt() throws IOException {
         try (LogStore store = open()) {
-            Asker asker = new Asker(store);
-            fill(asker, Samples.M1);
-            fill(asker, Samples.M2);
+            BlockingClient client = new BlockingClient(store);
+            fill(client, Samples.M1);
+            fill(client, Samples.M2);
             assertTrue(store.failure().isEmpty());
             readOnly = true;
 
             StoreAnswer.Failed failed =
-                    asker.failed(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
+                    client.failed(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
 
             assertEquals(ErrorCode.IO, failed.code());
             assertTrue(failed.message().contains("Read-only"), failed.message());
@@ -148,14 +149,15 @@ class DeviceFailureTest {
                             new StoreRequest.Read(Samples.range(3, 1)),
                             new StoreRequest.ListChanged(0),
                             Samples.write(1, 2, 4, Samples.payload(2, 1)))) {
-                assertEquals(ErrorCode.IO, asker.failed(Samples.M2, later).code());
+                assertEquals(ErrorCode.IO, client.failed(Samples.M2, later).code());
             }
         }
         readOnly = false;
         try (LogStore again = open()) {
             assertEquals(1, again.recovered().getFirst().last().seq());
             assertEquals(
-                    Samples.payload(1, 1), new Asker(again).read(Samples.M1, Samples.range(3, 1)));
+                    Samples.payload(1, 1),
+                    new BlockingClient(again).read(Samples.M1, Samples.range(3, 1)));
         }
     }
 
@@ -163,33 +165,33 @@ class DeviceFailureTest {
     @Test
     void aReadWithoutMemoryFailsAlone() throws IOException {
         try (LogStore store = open()) {
-            Asker asker = new Asker(store);
-            fill(asker, Samples.M1);
+            BlockingClient client = new BlockingClient(store);
+            fill(client, Samples.M1);
             StoreRequest read = new StoreRequest.ReadImage(0, new long[] {1 << 3, 0, 0, 0});
             heapFull = true;
-            StoreAnswer.Failed failed = asker.failed(Samples.M1, read);
+            StoreAnswer.Failed failed = client.failed(Samples.M1, read);
             assertEquals(ErrorCode.INVALID, failed.code());
             assertTrue(store.failure().isEmpty());
-            assertInstanceOf(StoreAnswer.Image.class, asker.ask(Samples.M1, read));
+            assertInstanceOf(StoreAnswer.Image.class, client.ask(Samples.M1, read));
         }
     }
 
     @Test
     void aFailedSyncIsNeverRetriedAndMakesTheMirrorsSuspect() throws IOException {
         try (LogStore store = open()) {
-            Asker asker = new Asker(store);
-            fill(asker, Samples.M1);
-            asker.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
+            BlockingClient client = new BlockingClient(store);
+            fill(client, Samples.M1);
+            client.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
             unsyncable = true;
-            assertEquals(ErrorCode.IO, asker.failed(Samples.M1, new StoreRequest.Sync()).code());
+            assertEquals(ErrorCode.IO, client.failed(Samples.M1, new StoreRequest.Sync()).code());
             unsyncable = false;
-            assertEquals(ErrorCode.IO, asker.failed(Samples.M1, new StoreRequest.Sync()).code());
+            assertEquals(ErrorCode.IO, client.failed(Samples.M1, new StoreRequest.Sync()).code());
         }
         try (LogStore again = open()) {
             StoreAnswer.Blocks read =
                     assertInstanceOf(
                             StoreAnswer.Blocks.class,
-                            new Asker(again)
+                            new BlockingClient(again)
                                     .ask(Samples.M1, new StoreRequest.Read(Samples.range(3, 1))));
             assertEquals(Samples.payload(1, 1), read.payload());
         }
@@ -201,7 +203,7 @@ class DeviceFailureTest {
         ForgetfulDisk disk = new ForgetfulDisk();
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
-        Surroundings same = new Surroundings(Samples.boot("boot-1"), () -> 5);
+        DeviceEnvironment same = new DeviceEnvironment(Samples.boot("boot-1"), () -> 5);
         BenchDevice killed = new BenchDevice(disk, same, OPTIONS);
         killed.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, 256)));
         killed.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
@@ -228,28 +230,28 @@ class DeviceFailureTest {
     @Test
     void anInvariantThatBreaksWhileTheLogIsWrittenFailsTheDevice() throws IOException {
         try (LogStore store = open()) {
-            Asker asker = new Asker(store);
-            fill(asker, Samples.M1);
+            BlockingClient client = new BlockingClient(store);
+            fill(client, Samples.M1);
             broken = true;
             StoreRequest write = Samples.write(1, 2, 4, Samples.payload(2, 1));
-            assertEquals(ErrorCode.IO, asker.failed(Samples.M1, write).code());
-            assertEquals(ErrorCode.IO, asker.failed(Samples.M2, write).code());
+            assertEquals(ErrorCode.IO, client.failed(Samples.M1, write).code());
+            assertEquals(ErrorCode.IO, client.failed(Samples.M2, write).code());
             broken = false;
         }
     }
 
     /** Each small file is there twice: one copy is enough, also when a sector cannot be read. */
     @Test
-    void aCopyThatCannotBeReadIsMendedFromTheOther() throws IOException {
+    void anUnreadableCopyIsRepairedFromTheOther() throws IOException {
         try (LogStore store = open()) {
-            fill(new Asker(store), Samples.M1);
+            fill(new BlockingClient(store), Samples.M1);
         }
         for (String name : List.of("device-a", "table-a", "table-b", "map-a", "map-b")) {
             unreadable = name;
             try (LogStore store = open()) {
                 assertEquals(
                         Samples.payload(1, 1),
-                        new Asker(store).read(Samples.M1, Samples.range(3, 1)));
+                        new BlockingClient(store).read(Samples.M1, Samples.range(3, 1)));
             }
         }
     }
@@ -282,13 +284,14 @@ class DeviceFailureTest {
 
     /** Dropping a large mirror, or listing its changes, goes on between others' requests. */
     @Test
-    void workOverALargeMapLetsOthersPass() throws IOException {
+    void aScanOfALargeMapDoesNotBlockOtherRequests() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 32L << 20, 1 << 20, 512));
         BenchDevice device =
-                new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 5), OPTIONS);
-        long pages = 3 * LongWork.PAGES;
+                new BenchDevice(
+                        disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5), OPTIONS);
+        long pages = 3 * IncrementalJobs.PAGES;
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(1, pages * 256)));
         device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 256)));
         for (int i = 0; i < pages; i++) {
@@ -318,7 +321,9 @@ class DeviceFailureTest {
         StoreAnswer.Failed gone = assertInstanceOf(StoreAnswer.Failed.class, late.getFirst());
         assertEquals(ErrorCode.NOT_FOUND, gone.code());
         device.close();
-        device = new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 6), OPTIONS);
+        device =
+                new BenchDevice(
+                        disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 6), OPTIONS);
         long after = device.roomBytes();
         assertTrue(after >= before + pages * 4096, after + " after a drop, before " + before);
     }

@@ -22,7 +22,7 @@ class DeviceFormatTest {
             new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L << 20, 1 << 20, 512);
 
     @Test
-    void whoIsStoppedWhileFormattingFormatsAgain() throws IOException {
+    void anInterruptedFormatCanBeRepeated() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         DeviceFormat.format(disk, WANTED);
         Random random = new Random(1);
@@ -40,14 +40,14 @@ class DeviceFormatTest {
                     DeviceFormat.format(left, WANTED);
                     again++;
                 }
-                assertEquals(List.of(), new BenchDevice(left, surroundings()).recovered());
+                assertEquals(List.of(), new BenchDevice(left, environment()).recovered());
             }
         }
         assertTrue(again > 40, again + " times");
     }
 
-    private static Surroundings surroundings() {
-        return new Surroundings(Samples.boot("boot-1"), () -> 5);
+    private static DeviceEnvironment environment() {
+        return new DeviceEnvironment(Samples.boot("boot-1"), () -> 5);
     }
 
     @Test
@@ -70,9 +70,9 @@ class DeviceFormatTest {
     void theLongestChangeFitsIntoTheSmallestDevice(@TempDir Path directory) {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("16MiB"));
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
-            Asker asker = new Asker(store);
-            asker.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
-            asker.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 256)));
+            BlockingClient client = new BlockingClient(store);
+            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            client.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 256)));
         }
     }
 }

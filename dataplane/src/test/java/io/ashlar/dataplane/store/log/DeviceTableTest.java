@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DeviceTableTest {
 
-    private static final CacheLife LIFE = new CacheLife("b1", "ext4 7");
+    private static final PageCacheIdentity IDENTITY = new PageCacheIdentity("b1", "ext4 7");
     private static final String WITHOUT_MOUNT = "02000000" + "6231" + "00" + "00" + "00".repeat(12);
 
     private static DeviceTable decode(String hex) {
@@ -33,7 +33,7 @@ class DeviceTableTest {
     /** Software that does not know the last field reads all before it, and nothing behind. */
     @Test
     void theMountFollowsTheRows() {
-        DeviceTable table = new DeviceTable(LIFE, false, false, 0, List.of());
+        DeviceTable table = new DeviceTable(IDENTITY, false, false, 0, List.of());
         String bytes = WITHOUT_MOUNT + "06000000" + "657874342037";
         assertEquals(bytes, HexFormat.of().formatHex(table.encode()));
         assertEquals(table, decode(bytes));
@@ -45,8 +45,9 @@ class DeviceTableTest {
         MirrorRow clone = old.with(old.label().withLineage(Optional.of(new Lineage(2, 3, 1, 9))));
         String before =
                 HexFormat.of()
-                        .formatHex(new DeviceTable(LIFE, false, false, 0, List.of(old)).encode());
-        DeviceTable table = new DeviceTable(LIFE, false, false, 0, List.of(clone));
+                        .formatHex(
+                                new DeviceTable(IDENTITY, false, false, 0, List.of(old)).encode());
+        DeviceTable table = new DeviceTable(IDENTITY, false, false, 0, List.of(clone));
         String bytes =
                 before
                         + "00000000"
@@ -64,7 +65,7 @@ class DeviceTableTest {
         Lineage withCut = new Lineage(2, 3, 1, 9).withOriginCut(4, new Position(5, 6));
         table =
                 new DeviceTable(
-                        LIFE,
+                        IDENTITY,
                         false,
                         false,
                         0,
@@ -82,33 +83,34 @@ class DeviceTableTest {
     @Test
     void aTableOfSoftwareThatKnewNoMountIsJudgedByItsBoot() {
         DeviceTable left = decode(WITHOUT_MOUNT);
-        assertFalse(left.mayLackWrites(LIFE));
-        assertTrue(left.mayLackWrites(new CacheLife("b2", "ext4 7")));
+        assertFalse(left.mayLackWrites(IDENTITY));
+        assertTrue(left.mayLackWrites(new PageCacheIdentity("b2", "ext4 7")));
     }
 
     @Test
-    void aFileSystemThatWasMountedAnewMayHaveLostWhatWasNotSynced() {
-        CacheLife remounted = new CacheLife("b1", "ext4 9");
-        assertTrue(new DeviceTable(LIFE, false, false, 0, List.of()).mayLackWrites(remounted));
-        assertFalse(new DeviceTable(LIFE, true, false, 0, List.of()).mayLackWrites(remounted));
-        assertFalse(new DeviceTable(LIFE, false, false, 0, List.of()).mayLackWrites(LIFE));
+    void aRemountedFileSystemMayHaveLostUnsyncedWrites() {
+        PageCacheIdentity remounted = new PageCacheIdentity("b1", "ext4 9");
+        assertTrue(new DeviceTable(IDENTITY, false, false, 0, List.of()).mayLackWrites(remounted));
+        assertFalse(new DeviceTable(IDENTITY, true, false, 0, List.of()).mayLackWrites(remounted));
+        assertFalse(new DeviceTable(IDENTITY, false, false, 0, List.of()).mayLackWrites(IDENTITY));
     }
 
     @Test
     void aCopyOfARunningDeviceMayLackWritesAndOneOfAStoppedDeviceDoesNot(@TempDir Path directory)
             throws IOException {
         Path log = Files.createFile(directory.resolve(LogFile.NAME));
-        String original = CacheLife.logFile(directory);
+        String original = PageCacheIdentity.logFile(directory);
         Files.move(
                 Files.copy(log, directory.resolve("copy")),
                 log,
                 StandardCopyOption.REPLACE_EXISTING);
-        CacheLife before = new CacheLife("b1", "ext4 7" + original);
-        CacheLife copied = new CacheLife("b1", "ext4 7" + CacheLife.logFile(directory));
+        PageCacheIdentity before = new PageCacheIdentity("b1", "ext4 7" + original);
+        PageCacheIdentity copied =
+                new PageCacheIdentity("b1", "ext4 7" + PageCacheIdentity.logFile(directory));
 
         assertTrue(new DeviceTable(before, false, false, 0, List.of()).mayLackWrites(copied));
         assertFalse(new DeviceTable(before, true, false, 0, List.of()).mayLackWrites(copied));
         // Earlier versions named no log file.
-        assertFalse(new DeviceTable(LIFE, false, false, 0, List.of()).mayLackWrites(copied));
+        assertFalse(new DeviceTable(IDENTITY, false, false, 0, List.of()).mayLackWrites(copied));
     }
 }

@@ -97,7 +97,7 @@ final class DiskReadsTest {
     }
 
     @Test
-    void goesOnOnceAllThreadsWereStuck() throws InterruptedException {
+    void recoversAfterAllThreadsWereStuck() throws InterruptedException {
         reads.start();
         List<Slow> stuck = List.of(asked(), asked(), asked());
         for (Slow read : stuck) {

@@ -49,7 +49,7 @@ final class FullDeviceTest {
         device =
                 new BenchDevice(
                         disk,
-                        new Surroundings(Samples.boot("boot-1"), () -> 5),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         done(M1, new StoreRequest.Create(Samples.label(1, 1 << 16)));
         done(M2, new StoreRequest.Create(Samples.label(2, 1 << 16)));
@@ -95,7 +95,7 @@ final class FullDeviceTest {
 
     /** Each mirror's coordinator hears of all mirrors' changes, and of what is given back. */
     @Test
-    void roomIsThatOfNowWhoeverTookIt() {
+    void freeSpaceReflectsTheWritesOfAllMirrors() {
         long empty = device.roomBytes();
         writeOn();
         long after = device.roomBytes();
@@ -109,7 +109,7 @@ final class FullDeviceTest {
     }
 
     @Test
-    void changesOnTheirWayFitIntoWhatIsNotToldOf() {
+    void changesInFlightFitIntoTheUnreportedMargin() {
         fill();
         long untold = 0;
         StoreAnswer answer = writeOn();
@@ -153,7 +153,7 @@ final class FullDeviceTest {
     }
 
     @Test
-    void aFullDeviceTakesTrimsAndHasRoomAgain() {
+    void aFullDeviceAcceptsTrimsAndRegainsFreeSpace() {
         fill();
         long given = 2 * MARGIN;
         for (long first = 0; first < given >> 12; first += BLOCKS) {
@@ -188,7 +188,7 @@ final class FullDeviceTest {
 
     /** However little a change is: each may need a page of the map of its own. */
     @Test
-    void pagesOfMapsTakeRoomToo() {
+    void mapPagesCountAsUsedSpace() {
         long empty = device.roomBytes();
         long changes = 100;
         for (int i = 0; i < changes; i++) {

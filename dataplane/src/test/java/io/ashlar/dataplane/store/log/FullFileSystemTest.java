@@ -65,7 +65,7 @@ final class FullFileSystemTest {
         device =
                 new BenchDevice(
                         new FaultyFiles(disk, tight),
-                        new Surroundings(Samples.boot("boot-1"), () -> 5),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         done(new StoreRequest.Create(Samples.label(1, 1 << 16)));
     }

@@ -41,7 +41,7 @@ class GoldenFormatTest {
                 disk,
                 new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * (64 << 10), 64 << 10, 512));
         BenchDevice device =
-                new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 0x5a17));
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 0x5a17));
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
         device.settle(Samples.M1, new StoreRequest.Persist(STANDING));
         device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
@@ -70,7 +70,7 @@ class GoldenFormatTest {
 
     @ParameterizedTest
     @FieldSource("FILES")
-    void writesTheSameBytesForEver(String file) throws IOException {
+    void writesTheGoldenBytes(String file) throws IOException {
         assertArrayEquals(VERSIONS.getLast().file(file), written().content(file));
     }
 
@@ -79,7 +79,7 @@ class GoldenFormatTest {
     void readsWhatEachVersionWrote(GoldenDevice golden) throws IOException {
         ForgetfulDisk disk = golden.disk();
         BenchDevice device =
-                new BenchDevice(disk, new Surroundings(Samples.boot("boot-2"), () -> 1));
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-2"), () -> 1));
         StoredMirror mirror = device.recovered().getFirst();
         BlockSet stale = new BlockSet();
         stale.add(Samples.range(3, 1));

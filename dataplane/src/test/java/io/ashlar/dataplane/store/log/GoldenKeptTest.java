@@ -93,7 +93,7 @@ class GoldenKeptTest {
 
     @ParameterizedTest
     @FieldSource("FILES")
-    void writesTheSameBytesForEver(String file) throws IOException {
+    void writesTheGoldenBytes(String file) throws IOException {
         assertArrayEquals(VERSIONS.getLast().file(file), written().content(file));
     }
 
@@ -120,7 +120,8 @@ class GoldenKeptTest {
         try (TwinFile before = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, 1)) {
             assertTrue(before.read().hasRemaining());
         }
-        BenchDevice _ = new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 1));
+        BenchDevice _ =
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
         try (TwinFile after = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, 1)) {
             StorageException refusal = assertThrows(StorageException.class, after::read);
             assertEquals(ErrorCode.WRONG_VERSION, refusal.code());
@@ -129,7 +130,7 @@ class GoldenKeptTest {
 
     private static void assertContent(ForgetfulDisk disk) throws IOException {
         BenchDevice device =
-                new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 1));
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
         StoredMirror mirror = device.recovered().getFirst();
         assertEquals(new Position(2, 15), mirror.last());
         assertEquals(set(Samples.range(6, 1)), mirror.stale());

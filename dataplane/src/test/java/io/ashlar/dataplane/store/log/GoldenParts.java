@@ -5,7 +5,7 @@ import io.ashlar.dataplane.store.Standing;
 import java.io.IOException;
 
 /** The parts of a device, without anything that decides when. */
-final class GoldenParts implements Errands {
+final class GoldenParts implements IoTaskRunner {
 
     private static final int BUFFER = 64 << 10;
 
@@ -21,7 +21,7 @@ final class GoldenParts implements Errands {
                 Recovery.open(
                         disk,
                         Samples.CLUSTER,
-                        new Surroundings(Samples.boot("boot-1"), () -> 0),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 0),
                         BenchDevice.OPTIONS);
         device = opened.device();
         tail =
@@ -43,10 +43,10 @@ final class GoldenParts implements Errands {
     }
 
     void append(JournalRecord record) throws IOException {
-        append(Draft.of(mirror, record, Admission.pagesToCome(mirror, record)));
+        append(PendingRecord.of(mirror, record, AppendRules.pagesToReserve(mirror, record)));
     }
 
-    void append(Draft draft) throws IOException {
+    void append(PendingRecord draft) throws IOException {
         appender.append(mirror, draft.record(), draft.payload());
     }
 
@@ -70,22 +70,22 @@ final class GoldenParts implements Errands {
     }
 
     @Override
-    public void read(Errand errand) {
+    public void read(IoTask task) {
         throw new AssertionError("nobody reads");
     }
 
     @Override
-    public void aside(Errand errand) {
+    public void background(IoTask task) {
         throw new AssertionError("nobody verifies");
     }
 
     @Override
-    public void sync(Errand errand) {
+    public void sync(IoTask task) {
         try {
-            errand.run();
+            task.run();
         } catch (IOException e) {
             throw new AssertionError(e);
         }
-        errand.done();
+        task.done();
     }
 }

@@ -63,7 +63,7 @@ class GoldenSnapshotsTest {
         parts.append(data(1, 3, 4, 1));
         parts.append(write(1, 4, new Change.Zero(Samples.range(3, 1), true)));
         parts.append(snapshot(cut(8, 1, 5)));
-        parts.append(Draft.keep(parts.mirror.row.owner(), List.of(FIRST)));
+        parts.append(PendingRecord.keep(parts.mirror.row.owner(), List.of(FIRST)));
 
         BlockSet stale = new BlockSet();
         stale.add(Samples.range(5, 2));
@@ -92,7 +92,7 @@ class GoldenSnapshotsTest {
 
     @ParameterizedTest
     @FieldSource("FILES")
-    void writesTheSameBytesForEver(String file) throws IOException {
+    void writesTheGoldenBytes(String file) throws IOException {
         assertArrayEquals(GoldenDevice.SNAPSHOTS.file(file), written().content(file));
     }
 
@@ -105,7 +105,7 @@ class GoldenSnapshotsTest {
 
     private static void assertContent(ForgetfulDisk disk) throws IOException {
         BenchDevice device =
-                new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 1));
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
         assertEquals(List.of(FIRST, ELSEWHERE, LAST), device.recovered().getFirst().cuts());
         assertEquals(Samples.payload(1, 2), read(device, FIRST, 3, 2));
         assertEquals(Samples.payload(20, 2).slice(0, 1), read(device, FIRST, 5, 1));
@@ -131,7 +131,7 @@ class GoldenSnapshotsTest {
     void softwareThatKnowsNoSnapshotsRefusesADeviceFromTheFirstOn() throws IOException {
         ForgetfulDisk disk = GoldenDevice.WRITTEN.getLast().disk();
         BenchDevice device =
-                new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 1));
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 1));
         int version = DeviceTable.VERSION;
         try (TwinFile before = TwinFile.open(disk, DeviceTable.NAME, DeviceTable.MAGIC, version)) {
             assertEquals(version, before.read().hasRemaining() ? before.version() : 0);

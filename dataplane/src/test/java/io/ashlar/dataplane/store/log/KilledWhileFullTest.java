@@ -47,9 +47,9 @@ class KilledWhileFullTest {
 
     @Test
     void aFullDeviceTakesTrimsHoweverOftenItsProcessIsKilled() throws IOException {
-        for (int life = 1; life <= LIVES; life++) {
+        for (int cacheIdentity = 1; cacheIdentity <= LIVES; cacheIdentity++) {
             kill();
-            open(life);
+            open(cacheIdentity);
             int steps = random.nextInt(20);
             for (int i = 0; i < steps; i++) {
                 write(random.nextInt(BLOCKS - MOST), 1 + random.nextInt(MOST));
@@ -80,16 +80,14 @@ class KilledWhileFullTest {
         disk = disk.settled();
         device =
                 new BenchDevice(
-                        new FaultyFiles(disk, count),
-                        CrashCheck.surroundings("boot-1", 1),
-                        OPTIONS);
+                        new FaultyFiles(disk, count), CrashCheck.environment("boot-1", 1), OPTIONS);
         assertEquals(seq, device.recovered().getFirst().last().seq());
         assertTrue(headers.get() > 0 && headers.get() < SEGMENTS * 3 / 4, headers + " headers");
     }
 
-    private void open(int life) throws IOException {
-        device = new BenchDevice(disk, CrashCheck.surroundings("boot-1", life), OPTIONS);
-        seq = life == 0 ? 0 : device.recovered().getFirst().last().seq();
+    private void open(int cacheIdentity) throws IOException {
+        device = new BenchDevice(disk, CrashCheck.environment("boot-1", cacheIdentity), OPTIONS);
+        seq = cacheIdentity == 0 ? 0 : device.recovered().getFirst().last().seq();
     }
 
     /** After any of its last operations. */

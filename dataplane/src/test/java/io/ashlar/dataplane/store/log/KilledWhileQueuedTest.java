@@ -51,7 +51,7 @@ final class KilledWhileQueuedTest {
     private static void killAndCheck(Path directory, int... writesOfEachLife) throws Exception {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("256MiB"));
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
-            new Asker(store)
+            new BlockingClient(store)
                     .done(Samples.M1, new StoreRequest.Create(Samples.label(1, PLACES * BLOCKS)));
         }
         for (int writes : writesOfEachLife) {
@@ -62,7 +62,8 @@ final class KilledWhileQueuedTest {
                 assertTrue(last >= answered, last + " of " + answered);
                 assertFalse(found.standing().suspect());
                 for (long seq = last - PLACES + 1; seq <= last; seq++) {
-                    assertEquals(payload(seq), new Asker(store).read(Samples.M1, place(seq)));
+                    assertEquals(
+                            payload(seq), new BlockingClient(store).read(Samples.M1, place(seq)));
                 }
             }
         }
@@ -118,7 +119,8 @@ final class KilledWhileQueuedTest {
                 while (!System.out.checkError()) {
                     seq++;
                     Change change = new Change.Data(place(seq), payload(seq));
-                    new Asker(store).done(Samples.M1, Samples.write(1, seq, change, seq - 1));
+                    new BlockingClient(store)
+                            .done(Samples.M1, Samples.write(1, seq, change, seq - 1));
                     System.out.println(ANSWERED + seq);
                 }
             }

@@ -58,18 +58,18 @@ class LogStoreTest {
     @TempDir Path directory;
     private static final long BLOCKS = 1000;
     private LogStore store;
-    private Asker asker;
+    private BlockingClient client;
 
     @BeforeEach
     void format() {
         DeviceFormat.format(directory, DEVICE, CLUSTER, ByteSize.parse("32MiB"));
         open();
-        asker.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
     }
 
     private void open() {
         store = LogStore.open(directory, CLUSTER);
-        asker = new Asker(store);
+        client = new BlockingClient(store);
     }
 
     private StoredMirror reopen() {
@@ -86,9 +86,9 @@ class LogStoreTest {
     @Test
     void readsWhatWasWrittenAndZerosElsewhere() {
         Payload data = payload(1, 3);
-        asker.done(M1, write(1, 1, 10, data));
-        assertEquals(data, asker.read(M1, range(10, 3)));
-        Payload around = asker.read(M1, range(9, 5));
+        client.done(M1, write(1, 1, 10, data));
+        assertEquals(data, client.read(M1, range(10, 3)));
+        Payload around = client.read(M1, range(9, 5));
         assertEquals(Payload.zeros(1), around.slice(0, 1));
         assertEquals(data, around.slice(1, 3));
         assertEquals(-1, around.firstCorrupt());
@@ -96,34 +96,34 @@ class LogStoreTest {
 
     @Test
     void keepsEverythingOverAnOrderlyRestart() {
-        asker.done(M1, write(1, 1, 10, payload(1, 3)));
-        asker.done(M1, zero(1, 2, range(11, 1), true));
+        client.done(M1, write(1, 1, 10, payload(1, 3)));
+        client.done(M1, zero(1, 2, range(11, 1), true));
         Standing standing =
                 new Standing(
                         4, false, 99, new Roster(3, List.of(M1), List.of(new EpochStart(1, 1))));
-        asker.done(M1, new StoreRequest.Persist(standing));
+        client.done(M1, new StoreRequest.Persist(standing));
         StoredMirror mirror = reopen();
         assertEquals(M1, mirror.id());
         assertEquals(label(5, BLOCKS), mirror.label());
         assertEquals(standing, mirror.standing());
         assertEquals(new Position(1, 2), mirror.last());
-        assertEquals(payload(1, 3).slice(2, 1), asker.read(M1, range(12, 1)));
-        assertEquals(Payload.zeros(1), asker.read(M1, range(11, 1)));
+        assertEquals(payload(1, 3).slice(2, 1), client.read(M1, range(12, 1)));
+        assertEquals(Payload.zeros(1), client.read(M1, range(11, 1)));
     }
 
     @Test
     void aSeqStaysWithItsBlockOverTrimAndRestart() {
-        asker.done(M1, write(1, 1, 10, payload(1, 3)));
-        asker.done(M1, zero(1, 2, range(11, 1), true));
+        client.done(M1, write(1, 1, 10, payload(1, 3)));
+        client.done(M1, zero(1, 2, range(11, 1), true));
         reopen();
         BlockSet changed = new BlockSet();
         changed.add(range(11, 1));
         assertEquals(
-                new StoreAnswer.Changed(changed), asker.ask(M1, new StoreRequest.ListChanged(1)));
+                new StoreAnswer.Changed(changed), client.ask(M1, new StoreRequest.ListChanged(1)));
         StoreAnswer.Kinds kinds =
                 assertInstanceOf(
                         StoreAnswer.Kinds.class,
-                        asker.ask(M1, new StoreRequest.Survey(range(10, 4))));
+                        client.ask(M1, new StoreRequest.Survey(range(10, 4))));
         assertArrayEquals(
                 new byte[] {PageImage.DATA, PageImage.HOLE, PageImage.DATA, PageImage.HOLE},
                 kinds.kinds());
@@ -131,10 +131,10 @@ class LogStoreTest {
 
     @Test
     void aCopiedPageTakesOverContentAndSeqsAsTheyAre() {
-        asker.done(M1, write(1, 1, 300, payload(1, 3)));
+        client.done(M1, write(1, 1, 300, payload(1, 3)));
         BlockSet stale = new BlockSet();
         stale.add(range(300, 4));
-        asker.done(M1, append(new JournalRecord.ResyncStart(new Position(2, 50), stale)));
+        client.done(M1, append(new JournalRecord.ResyncStart(new Position(2, 50), stale)));
         PageImage image =
                 new PageImage(
                         1,
@@ -142,12 +142,12 @@ class LogStoreTest {
                         new long[] {0, 40, 41},
                         new byte[] {PageImage.HOLE, PageImage.DATA, PageImage.ZERO},
                         payload(2, 1));
-        asker.done(M1, append(new JournalRecord.CopyPage(image)));
+        client.done(M1, append(new JournalRecord.CopyPage(image)));
         StoredMirror mirror = reopen();
         stale.remove(range(300, 3));
         assertEquals(new Position(2, 50), mirror.last());
         assertEquals(stale, mirror.stale());
-        assertEquals(payload(2, 1), asker.read(M1, range(301, 1)));
+        assertEquals(payload(2, 1), client.read(M1, range(301, 1)));
         PageImage back = image(1, image.mask());
         assertArrayEquals(image.indexes(), back.indexes());
         assertArrayEquals(image.seqs(), back.seqs());
@@ -158,18 +158,18 @@ class LogStoreTest {
     private PageImage image(int page, long[] mask) {
         return assertInstanceOf(
                         StoreAnswer.Image.class,
-                        asker.ask(M1, new StoreRequest.ReadImage(page, mask)))
+                        client.ask(M1, new StoreRequest.ReadImage(page, mask)))
                 .image();
     }
 
     @Test
     void aRepairCountsOnlyWhileTheBlockHoldsTheSameChange() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
-        asker.done(M1, append(new JournalRecord.Repair(10, 1, payload(8, 1))));
-        assertEquals(payload(8, 1), asker.read(M1, range(10, 1)));
-        asker.done(M1, write(1, 2, 10, payload(2, 1)));
-        asker.done(M1, append(new JournalRecord.Repair(10, 1, payload(9, 1))));
-        assertEquals(payload(2, 1), asker.read(M1, range(10, 1)));
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
+        client.done(M1, append(new JournalRecord.Repair(10, 1, payload(8, 1))));
+        assertEquals(payload(8, 1), client.read(M1, range(10, 1)));
+        client.done(M1, write(1, 2, 10, payload(2, 1)));
+        client.done(M1, append(new JournalRecord.Repair(10, 1, payload(9, 1))));
+        assertEquals(payload(2, 1), client.read(M1, range(10, 1)));
         assertEquals(new Position(1, 2), reopen().last());
     }
 
@@ -177,7 +177,7 @@ class LogStoreTest {
     void givesBackTheTailAboveTheFloorInOrder() {
         for (int seq = 1; seq <= 5; seq++) {
             Change change = new Change.Data(range(seq, 2), payload(seq, 2));
-            asker.done(M1, write(3, seq, change, 2));
+            client.done(M1, write(3, seq, change, 2));
         }
         reopen();
         StoreAnswer.Tail tail = tail(3, 9, 1 << 20);
@@ -186,70 +186,70 @@ class LogStoreTest {
         assertEquals(new Change.Data(range(3, 2), payload(3, 2)), tail.records().get(0).change());
         assertEquals(1, tail(3, 9, 1).records().size());
         assertEquals(
-                ErrorCode.INVALID, asker.failed(M1, new StoreRequest.ReadTail(2, 9, 1)).code());
+                ErrorCode.INVALID, client.failed(M1, new StoreRequest.ReadTail(2, 9, 1)).code());
     }
 
     private StoreAnswer.Tail tail(long from, long to, int bytes) {
         return assertInstanceOf(
-                StoreAnswer.Tail.class, asker.ask(M1, new StoreRequest.ReadTail(from, to, bytes)));
+                StoreAnswer.Tail.class, client.ask(M1, new StoreRequest.ReadTail(from, to, bytes)));
     }
 
     @Test
-    void aDroppedMirrorIsGoneAndItsIdBeginsAnew() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
-        asker.done(M1, new StoreRequest.Drop());
-        asker.done(M1, new StoreRequest.Drop());
-        assertEquals(ErrorCode.NOT_FOUND, asker.failed(M1, new StoreRequest.Sync()).code());
-        asker.done(M1, new StoreRequest.Create(label(6, 1000)));
+    void aDroppedMirrorIsGoneAndItsIdCanBeReused() {
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
+        client.done(M1, new StoreRequest.Drop());
+        client.done(M1, new StoreRequest.Drop());
+        assertEquals(ErrorCode.NOT_FOUND, client.failed(M1, new StoreRequest.Sync()).code());
+        client.done(M1, new StoreRequest.Create(label(6, 1000)));
         StoredMirror mirror = reopen();
         assertEquals(Position.START, mirror.last());
-        assertEquals(Payload.zeros(1), asker.read(M1, range(10, 1)));
+        assertEquals(Payload.zeros(1), client.read(M1, range(10, 1)));
     }
 
     @Test
     void refusesWhatDoesNotFit() {
-        assertEquals(ErrorCode.INVALID, asker.failed(M1, write(1, 2, 0, payload(1, 1))).code());
-        assertEquals(ErrorCode.INVALID, asker.failed(M1, write(1, 1, 999, payload(1, 2))).code());
+        assertEquals(ErrorCode.INVALID, client.failed(M1, write(1, 2, 0, payload(1, 1))).code());
+        assertEquals(ErrorCode.INVALID, client.failed(M1, write(1, 1, 999, payload(1, 2))).code());
         assertEquals(
-                ErrorCode.INVALID, asker.failed(M1, new StoreRequest.Read(range(999, 2))).code());
+                ErrorCode.INVALID, client.failed(M1, new StoreRequest.Read(range(999, 2))).code());
         assertEquals(
                 ErrorCode.ALREADY_EXISTS,
-                asker.failed(M1, new StoreRequest.Create(label(6, 1000))).code());
-        assertEquals(ErrorCode.NOT_FOUND, asker.failed(M2, new StoreRequest.Sync()).code());
-        asker.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+                client.failed(M1, new StoreRequest.Create(label(6, 1000))).code());
+        assertEquals(ErrorCode.NOT_FOUND, client.failed(M2, new StoreRequest.Sync()).code());
+        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
     }
 
     @Test
     void aMirrorThatGrowsKeepsWhatItHasAndReadsAsZerosBehindIt() {
-        asker.done(M1, write(1, 1, 990, payload(1, 10)));
-        asker.done(M1, new StoreRequest.Create(label(5, 5000)));
-        assertEquals(payload(1, 10), asker.read(M1, range(990, 10)));
-        assertEquals(Payload.zeros(10), asker.read(M1, range(4990, 10)));
-        asker.done(M1, write(1, 2, 4999, payload(2, 1)));
-        asker.done(M1, new StoreRequest.Sync());
+        client.done(M1, write(1, 1, 990, payload(1, 10)));
+        client.done(M1, new StoreRequest.Create(label(5, 5000)));
+        assertEquals(payload(1, 10), client.read(M1, range(990, 10)));
+        assertEquals(Payload.zeros(10), client.read(M1, range(4990, 10)));
+        client.done(M1, write(1, 2, 4999, payload(2, 1)));
+        client.done(M1, new StoreRequest.Sync());
 
         StoredMirror mirror = reopen();
         assertEquals(label(5, 5000), mirror.label());
-        assertEquals(payload(1, 10), asker.read(M1, range(990, 10)));
-        assertEquals(payload(2, 1), asker.read(M1, range(4999, 1)));
+        assertEquals(payload(1, 10), client.read(M1, range(990, 10)));
+        assertEquals(payload(2, 1), client.read(M1, range(4999, 1)));
         assertEquals(
                 ErrorCode.INVALID,
-                asker.failed(M1, new StoreRequest.Create(label(5, 1000))).code());
+                client.failed(M1, new StoreRequest.Create(label(5, 1000))).code());
     }
 
     @Test
     void neverReturnsABlockWhoseBytesChangedOnDisk() throws Exception {
-        asker.done(M1, write(1, 1, 10, payload(1, 4)));
-        asker.done(M1, new StoreRequest.Sync());
+        client.done(M1, write(1, 1, 10, payload(1, 4)));
+        client.done(M1, new StoreRequest.Sync());
         flipByteOf(payload(1, 4).slice(2, 1));
         StoreAnswer.Corrupt corrupt =
                 assertInstanceOf(
                         StoreAnswer.Corrupt.class,
-                        asker.ask(M1, new StoreRequest.Read(range(9, 6))));
+                        client.ask(M1, new StoreRequest.Read(range(9, 6))));
         assertArrayEquals(new long[] {12}, corrupt.bad());
         assertArrayEquals(new long[] {1}, corrupt.seqs());
-        asker.done(M1, append(new JournalRecord.Repair(12, 1, payload(1, 4).slice(2, 1))));
-        assertEquals(payload(1, 4), asker.read(M1, range(10, 4)));
+        client.done(M1, append(new JournalRecord.Repair(12, 1, payload(1, 4).slice(2, 1))));
+        assertEquals(payload(1, 4), client.read(M1, range(10, 4)));
     }
 
     private void flipByteOf(Payload block) throws Exception {
@@ -267,16 +267,16 @@ class LogStoreTest {
 
     @Test
     void aFullDeviceRefusesDataBeforeItAppendsAndStillTrims() {
-        asker.done(M2, new StoreRequest.Create(label(6, 100_000)));
+        client.done(M2, new StoreRequest.Create(label(6, 100_000)));
         long seq = fill(M2, 1);
         // Of 16 segments 4 are held back; 13/16 of the rest are 78 changes with what they cost.
         assertTrue(seq > 70, "full after " + seq + " changes of 256 KiB on 32 MiB");
-        asker.done(M2, zero(1, seq, range(0, 64 * 20), true));
-        asker.done(M2, new StoreRequest.Persist(new Standing(2, false, 0, Roster.NONE)));
+        client.done(M2, zero(1, seq, range(0, 64 * 20), true));
+        client.done(M2, new StoreRequest.Persist(new Standing(2, false, 0, Roster.NONE)));
         assertTrue(fill(M2, seq + 1) > seq + 19, "what was trimmed is not taken back");
-        asker.done(M2, new StoreRequest.Drop());
-        asker.done(M1, new StoreRequest.Drop());
-        asker.done(M1, new StoreRequest.Create(label(5, 100_000)));
+        client.done(M2, new StoreRequest.Drop());
+        client.done(M1, new StoreRequest.Drop());
+        client.done(M1, new StoreRequest.Create(label(5, 100_000)));
         assertTrue(fill(M1, 1) > seq - 3, "what was dropped is not taken back");
     }
 
@@ -288,12 +288,12 @@ class LogStoreTest {
      * Writes 64 blocks a change, each elsewhere, until the device is full; returns the next seq.
      */
     private long fill(MirrorId mirror, long from) {
-        asker.done(mirror, new StoreRequest.Sync());
+        client.done(mirror, new StoreRequest.Sync());
         long seq = from;
-        StoreAnswer answer = asker.ask(mirror, fresh(seq));
+        StoreAnswer answer = client.ask(mirror, fresh(seq));
         while (answer instanceof StoreAnswer.Done) {
             seq++;
-            answer = asker.ask(mirror, fresh(seq));
+            answer = client.ask(mirror, fresh(seq));
         }
         assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
         return seq;
@@ -321,7 +321,7 @@ class LogStoreTest {
 
     @Test
     void refusesALogThatWasCutShort() throws Exception {
-        asker.done(M1, write(1, 1, 0, payload(1, 64)));
+        client.done(M1, write(1, 1, 0, payload(1, 64)));
         store.close();
         try (RandomAccessFile file =
                 new RandomAccessFile(directory.resolve("log").toFile(), "rw")) {
@@ -376,7 +376,7 @@ class LogStoreTest {
     }
 
     @Test
-    void whatIsPluggedIsDoneWhenItIsUnplugged() throws Exception {
+    void pluggedRequestsRunAfterUnplug() throws Exception {
         CompletableFuture<StoreAnswer> synced = new CompletableFuture<>();
         store.submitPlugged(M1, write(1, 1, 10, payload(1, 3)), Runnable::run, _ -> {});
         store.submitPlugged(M1, new StoreRequest.Sync(), Runnable::run, synced::complete);
@@ -384,7 +384,7 @@ class LogStoreTest {
         store.unplug();
 
         assertEquals(new StoreAnswer.Done(), synced.get(30, TimeUnit.SECONDS));
-        assertEquals(payload(1, 3), asker.read(M1, range(10, 3)));
+        assertEquals(payload(1, 3), client.read(M1, range(10, 3)));
     }
 
     /** An answer of the device's thread submits them, so that all are in its next batch. */
@@ -418,13 +418,13 @@ class LogStoreTest {
         store =
                 LogStore.open(
                         large, CLUSTER, new LogOptions(4 << 20, 1 << 20, 128 << 20, 0, 256, 1));
-        asker = new Asker(store);
-        asker.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        client = new BlockingClient(store);
+        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
         Change mebibyte = new Change.Data(range(0, 256), payload(1, 256));
 
         for (long seq = 1; seq <= 100; seq++) {
-            asker.done(M1, write(1, seq, mebibyte, seq - 1));
-            asker.done(M1, new StoreRequest.Sync());
+            client.done(M1, write(1, seq, mebibyte, seq - 1));
+            client.done(M1, new StoreRequest.Sync());
         }
 
         long length = Files.size(large.resolve("log"));

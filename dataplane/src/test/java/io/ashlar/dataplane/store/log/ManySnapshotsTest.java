@@ -34,7 +34,7 @@ class ManySnapshotsTest {
         BenchDevice device =
                 new BenchDevice(
                         disk,
-                        new Surroundings(Samples.boot("boot-1"), () -> 5),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 1 << 20, 1 << 20, 0, pagesInMemory, 1));
         StoreRequest create = new StoreRequest.Create(Samples.label(1, pages * Blocks.PER_PAGE));
         assertEquals(new StoreAnswer.Done(), device.settle(M1, create));

@@ -45,7 +45,7 @@ final class MapIndexTest {
     }
 
     private void open() throws IOException {
-        device = new BenchDevice(disk, CrashCheck.surroundings("boot-1", 5), OPTIONS);
+        device = new BenchDevice(disk, CrashCheck.environment("boot-1", 5), OPTIONS);
     }
 
     private void reopen() throws IOException {
@@ -85,7 +85,7 @@ final class MapIndexTest {
 
     /** P7: what a mirror missed is found without reading the map of all that it holds. */
     @Test
-    void looksOnlyAtPagesThatMayHaveChanged() throws IOException {
+    void readsOnlyPagesThatMayHaveChanged() throws IOException {
         long before = seq;
         write(130, 3);
         write(290, 4);
@@ -103,7 +103,7 @@ final class MapIndexTest {
     }
 
     @Test
-    void storesWhatChangedOfAPageUntilThatIsMuch() throws IOException {
+    void storesDeltasOfAPageUntilTheyGrowLarge() throws IOException {
         StoredPage whole = stored(200);
         assertEquals(0, whole.changed());
         write(200, 100);
@@ -134,7 +134,7 @@ final class MapIndexTest {
 
     /** Else the others' changes would wait for memory until all of a large one is given up. */
     @Test
-    void thereAreCheckpointsWhileADroppedMirrorIsGivenUp() throws IOException {
+    void checkpointsRunWhileADroppedMirrorIsReclaimed() throws IOException {
         device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 32L * Blocks.PER_PAGE)));
         reopen();
         device.settle(Samples.M1, new StoreRequest.Drop());

@@ -55,7 +55,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         BenchDevice opened =
                 new BenchDevice(
                         new FaultyFiles(disk, this),
-                        new Surroundings(Samples.boot("boot"), random::nextLong),
+                        new DeviceEnvironment(Samples.boot("boot"), random::nextLong),
                         OPTIONS);
         opened.expectNoReads(Samples.M1);
         return opened;
@@ -164,7 +164,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     void batchesOfAnySizeSurviveAKill(int declined) throws IOException {
         declines = () -> random.nextInt(100) < declined;
         int[] lengths = {1, 8, 16, 16, 16, 17, 32, 32, 100, 256};
-        for (int life = 0; life < 4; life++) {
+        for (int cacheIdentity = 0; cacheIdentity < 4; cacheIdentity++) {
             for (int i = 0; i < 150; i++) {
                 batch(
                         random.ints(1 + random.nextInt(3), 0, lengths.length)
@@ -219,7 +219,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
     }
 
     @Test
-    void itsLossIsHeldAgainstThemOnce() throws IOException {
+    void aLostWriteMakesMirrorsSuspectOnlyOnce() throws IOException {
         batch(16, 16, 16, 16);
         queued.clear();
         assertTrue(startAgain().standing().suspect());

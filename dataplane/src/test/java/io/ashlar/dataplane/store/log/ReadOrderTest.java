@@ -44,7 +44,7 @@ final class ReadOrderTest {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Runnable meanwhile = () -> {};
     private LogStore store;
-    private Asker asker;
+    private BlockingClient client;
 
     /** Writes to the log wait for the test, and so do reads of the cache, before they are done. */
     private final FaultyFiles.Fault fault =
@@ -99,11 +99,11 @@ final class ReadOrderTest {
                 LogStore.open(
                         new FaultyFiles(DirectoryFiles.hold(directory), fault),
                         Samples.CLUSTER,
-                        Surroundings.of(directory),
+                        DeviceEnvironment.of(directory),
                         new LogOptions(1 << 20, 4 << 20, 2 << 20, 0, 2, 4));
-        asker = new Asker(store);
-        asker.done(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
-        asker.done(M2, new StoreRequest.Create(Samples.label(2, BLOCKS)));
+        client = new BlockingClient(store);
+        client.done(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
+        client.done(M2, new StoreRequest.Create(Samples.label(2, BLOCKS)));
     }
 
     @AfterEach
@@ -124,9 +124,9 @@ final class ReadOrderTest {
 
     @Test
     void aReadSeesTheAppendsBeforeItAndWaitsForNoOthers() {
-        asker.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
-        asker.done(M1, Samples.write(1, 2, 300, payload(2, 1)));
-        asker.done(M2, Samples.write(1, 1, 10, payload(3, 1)));
+        client.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
+        client.done(M1, Samples.write(1, 2, 300, payload(2, 1)));
+        client.done(M2, Samples.write(1, 1, 10, payload(3, 1)));
         writes.drainPermits();
         // The device's thread waits with the first, so the second is not even looked at.
         List<CompletableFuture<StoreAnswer>> appends = new ArrayList<>();
@@ -151,7 +151,7 @@ final class ReadOrderTest {
 
     @Test
     void aReadSeesThatItsMirrorWasDroppedBefore() {
-        asker.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
+        client.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
         writes.drainPermits();
         CompletableFuture<StoreAnswer> append =
                 submitted(M2, Samples.write(1, 1, 10, payload(2, 1)));
@@ -169,7 +169,7 @@ final class ReadOrderTest {
     /** A descriptor that is closed may be another file's a moment later. */
     @Test
     void closesNoFileThatIsBeingRead() throws Exception {
-        asker.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
+        client.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
         Thread closer = Thread.ofPlatform().unstarted(store::close);
         List<Boolean> closedWhileRead = new ArrayList<>();
         meanwhile =
@@ -181,11 +181,11 @@ final class ReadOrderTest {
                         throw new IllegalStateException(e);
                     }
                 };
-        assertEquals(payload(1, 1), asker.read(M1, range(10, 1)));
+        assertEquals(payload(1, 1), client.read(M1, range(10, 1)));
         assertEquals(List.of(false), closedWhileRead);
         closer.join();
         assertEquals(0, closed.getCount());
-        asker.failed(M1, new StoreRequest.Read(range(10, 1)));
+        client.failed(M1, new StoreRequest.Read(range(10, 1)));
     }
 
     /**

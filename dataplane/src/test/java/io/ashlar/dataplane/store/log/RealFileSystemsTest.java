@@ -38,14 +38,14 @@ class RealFileSystemsTest {
                 Samples.CLUSTER,
                 ByteSize.parse("64MiB"));
         LogStore store = LogStore.open(at, Samples.CLUSTER);
-        new Asker(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+        new BlockingClient(store).done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
         return store;
     }
 
-    private void write(Asker asker, int blocks) {
+    private void write(BlockingClient client, int blocks) {
         seq++;
         Change change = new Change.Data(Samples.range(0, blocks), Samples.payload(seq, blocks));
-        asker.done(Samples.M1, Samples.write(1, seq, change, seq - 1));
+        client.done(Samples.M1, Samples.write(1, seq, change, seq - 1));
     }
 
     /** There, overwriting a segment or a table needs new space. */
@@ -56,33 +56,33 @@ class RealFileSystemsTest {
         try (var _ = new LoopDisk(directory.resolve("image"), "btrfs", 400 << 20, mount)) {
             Path others = Files.createDirectory(mount.resolve("others"));
             try (LogStore store = newDevice(device)) {
-                Asker asker = new Asker(store);
+                BlockingClient client = new BlockingClient(store);
                 for (int i = 0; i < 80; i++) { // until segments are reused
-                    write(asker, BLOCKS);
+                    write(client, BLOCKS);
                 }
-                asker.done(Samples.M1, new StoreRequest.Sync());
+                client.done(Samples.M1, new StoreRequest.Sync());
                 assertTrue(LoopDisk.run("bash", "-c", FILL, others.toString()));
 
                 // Writes that are in flight when the device notices must still succeed.
                 for (int i = 0; i < 60 && store.roomBytes() > 0; i++) {
-                    write(asker, BLOCKS);
+                    write(client, BLOCKS);
                 }
-                write(asker, BLOCKS);
-                asker.done(Samples.M1, new StoreRequest.Sync());
+                write(client, BLOCKS);
+                client.done(Samples.M1, new StoreRequest.Sync());
                 assertEquals(0, store.roomBytes());
-                asker.done(Samples.M1, Samples.zero(1, ++seq, Samples.range(1, 1), true));
-                asker.done(Samples.M1, new StoreRequest.Sync());
+                client.done(Samples.M1, Samples.zero(1, ++seq, Samples.range(1, 1), true));
+                client.done(Samples.M1, new StoreRequest.Sync());
                 assertEquals(Optional.empty(), store.failure());
             }
             try (LogStore store = LogStore.open(device, Samples.CLUSTER)) {
-                Asker asker = new Asker(store);
+                BlockingClient client = new BlockingClient(store);
                 assertEquals(seq, store.recovered().getFirst().last().seq());
                 assertEquals(0, store.roomBytes());
 
                 assertTrue(LoopDisk.run("rm", "-r", others.toString()));
                 assertTrue(LoopDisk.run("btrfs", "filesystem", "sync", mount.toString()));
-                asker.done(Samples.M1, new StoreRequest.Sync());
-                asker.done(Samples.M1, new StoreRequest.Sync());
+                client.done(Samples.M1, new StoreRequest.Sync());
+                client.done(Samples.M1, new StoreRequest.Sync());
                 assertTrue(store.roomBytes() > 0);
             }
         }
@@ -94,13 +94,13 @@ class RealFileSystemsTest {
         Path mount = directory.resolve("disk");
         try (var _ = new LoopDisk(directory.resolve("image"), "ext4", 600 << 20, 4096, mount);
                 LogStore store = newDevice(mount.resolve("device"))) {
-            Asker asker = new Asker(store);
+            BlockingClient client = new BlockingClient(store);
             store.expectReads(Samples.M1, false);
-            write(asker, 1);
+            write(client, 1);
             for (int i = 0; i < 4; i++) {
-                write(asker, 64);
+                write(client, 64);
             }
-            asker.done(Samples.M1, new StoreRequest.Sync());
+            client.done(Samples.M1, new StoreRequest.Sync());
             long direct = store.directBytes();
             assertTrue(direct >= 3 * 64 * 4096, direct + " bytes");
         }

@@ -21,7 +21,7 @@ class RecoveryCrashTest {
     private int states;
 
     @Test
-    void powerThatGoesAgainWhileADeviceIsOpenedCostsNothingMore() throws IOException {
+    void aPowerLossDuringRecoveryLosesNothingMore() throws IOException {
         for (long seed = 1; seed <= 2; seed++) {
             assertEquals(Optional.empty(), firstViolation(seed), "seed " + seed);
         }
@@ -33,7 +33,7 @@ class RecoveryCrashTest {
                 new CrashWorkload(
                         seed,
                         FaultyFiles.Fault.NONE,
-                        CrashCheck.surroundings("boot-1", seed),
+                        CrashCheck.environment("boot-1", seed),
                         ForgetfulDisk.UNIT);
         workload.run(STEPS);
         CrashCheck check = new CrashCheck(workload, "boot-3");
@@ -45,7 +45,7 @@ class RecoveryCrashTest {
             Recovery.open(
                             left,
                             Samples.CLUSTER,
-                            CrashCheck.surroundings("boot-2", seed),
+                            CrashCheck.environment("boot-2", seed),
                             BenchDevice.OPTIONS)
                     .device()
                     .close();

@@ -40,7 +40,9 @@ class RecyclingTest {
                 new Superblock(Samples.DEVICE, Samples.CLUSTER, 64L * SEGMENT, SEGMENT, 512));
         BenchDevice device =
                 new BenchDevice(
-                        files, new Surroundings(Samples.boot("boot"), random::nextLong), OPTIONS);
+                        files,
+                        new DeviceEnvironment(Samples.boot("boot"), random::nextLong),
+                        OPTIONS);
         done(device, new StoreRequest.Create(Samples.label(1, blocks)));
         Payload payload = Samples.payload(1, RUN);
         for (int seq = 0; seq < 5 * blocks / RUN; seq++) {

@@ -48,7 +48,7 @@ class ReturningMirrorTest {
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
         // This disk copies a file that grows: all at once is quicker.
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
-        device = new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), () -> 5));
+        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5));
         for (MirrorId mirror : List.of(M1, M2)) {
             done(mirror, new StoreRequest.Create(Samples.label(mirror.value(), BLOCKS)));
         }

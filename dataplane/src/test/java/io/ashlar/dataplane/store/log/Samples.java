@@ -27,8 +27,8 @@ final class Samples {
     private Samples() {}
 
     /** On a file system that does not tell how long it has been in use. */
-    static CacheLife boot(String id) {
-        return new CacheLife(id, "");
+    static PageCacheIdentity boot(String id) {
+        return new PageCacheIdentity(id, "");
     }
 
     static MirrorLabel label(long extent, long blocks) {

@@ -66,11 +66,11 @@ class ShutDownFileSystemTest {
     @Test
     void makesTheMirrorsSuspect() throws Throwable {
         try (LogStore store = newDeviceOnExt4()) {
-            Asker asker = new Asker(store);
-            asker.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
-            asker.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
-            asker.done(Samples.M1, new StoreRequest.Sync());
-            asker.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
+            BlockingClient client = new BlockingClient(store);
+            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            client.done(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
+            client.done(Samples.M1, new StoreRequest.Sync());
+            client.done(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
             shutDown();
         }
         mounted.orElseThrow().remount();
@@ -84,12 +84,12 @@ class ShutDownFileSystemTest {
     @Test
     void aQueuedWriteIsRefusedAfterwards() throws Throwable {
         try (LogStore store = newDeviceOnExt4()) {
-            Asker asker = new Asker(store);
+            BlockingClient client = new BlockingClient(store);
             store.expectReads(Samples.M1, false);
-            asker.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
-            asker.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 64)));
+            client.done(Samples.M1, new StoreRequest.Create(Samples.label(1, 1000)));
+            client.done(Samples.M1, Samples.write(1, 1, 0, Samples.payload(1, 64)));
             shutDown();
-            asker.failed(Samples.M1, Samples.write(1, 2, 0, Samples.payload(2, 64)));
+            client.failed(Samples.M1, Samples.write(1, 2, 0, Samples.payload(2, 64)));
             assertTrue(store.failure().isPresent());
         }
     }
@@ -99,17 +99,17 @@ class ShutDownFileSystemTest {
     @ValueSource(strings = {"ext4", "xfs", "btrfs"})
     void anotherMountOfTheSameFileSystemIsNoLoss(String type) throws IOException {
         mountOne(type);
-        CacheLife before = CacheLife.of(disk);
+        PageCacheIdentity before = PageCacheIdentity.of(disk);
         Path other = Files.createDirectory(directory.resolve("other"));
         assertTrue(LoopDisk.run("mount", "--bind", disk.toString(), other.toString()));
         try {
-            assertEquals(before, CacheLife.of(other));
+            assertEquals(before, PageCacheIdentity.of(other));
         } finally {
             assertTrue(LoopDisk.run("umount", other.toString()));
         }
         mounted.orElseThrow().remount();
-        assertNotEquals(before, CacheLife.of(disk));
-        assertEquals(List.of(before.bootId()), List.of(CacheLife.of(disk).bootId()));
+        assertNotEquals(before, PageCacheIdentity.of(disk));
+        assertEquals(List.of(before.bootId()), List.of(PageCacheIdentity.of(disk).bootId()));
     }
 
     @SuppressWarnings("restricted") // the functions named, with their types

@@ -106,7 +106,7 @@ class SlowSyncsTest {
             device =
                     new BenchDevice(
                             disk,
-                            new Surroundings(Samples.boot("boot-1"), () -> 5),
+                            new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                             new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
             writers =
                     List.of(

@@ -41,7 +41,7 @@ class SnapshotCheckpointTest {
     private long seq;
 
     @Test
-    void aProcessThatDiesFindsWhatCountedAndNoMore() throws IOException {
+    void recoveryAfterAKillRestoresExactlyTheLiveVersions() throws IOException {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
@@ -73,7 +73,8 @@ class SnapshotCheckpointTest {
     }
 
     private static BenchDevice open(ForgetfulDisk from) throws IOException {
-        return new BenchDevice(from, new Surroundings(Samples.boot("boot-1"), () -> 5), OPTIONS);
+        return new BenchDevice(
+                from, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5), OPTIONS);
     }
 
     private static void done(BenchDevice device, StoreRequest request) {
@@ -109,7 +110,7 @@ class SnapshotCheckpointTest {
     private static void assertCounts(Device device) {
         int[] counts = new int[device.segments.count()];
         for (MirrorState mirror : device.mirrors.values()) {
-            for (BlockMap map : mirror.past.maps()) {
+            for (BlockMap map : mirror.versions.maps()) {
                 for (int p = 0; p < map.pages(); p++) {
                     for (int i = 0; i < Blocks.PER_PAGE; i++) {
                         long at = map.page(p).at(i);

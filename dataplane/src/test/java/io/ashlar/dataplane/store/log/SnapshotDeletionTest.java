@@ -56,7 +56,7 @@ class SnapshotDeletionTest {
     private static BenchDevice open(ForgetfulDisk from, String boot) throws IOException {
         return new BenchDevice(
                 from,
-                CrashCheck.surroundings(boot, 5),
+                CrashCheck.environment(boot, 5),
                 new LogOptions(32 << 10, 64 << 10, 128 << 10, 0, 16, 1));
     }
 
@@ -88,7 +88,7 @@ class SnapshotDeletionTest {
 
     private void assertSound(BenchDevice of) {
         assertEquals(0, UnneededVersions.on(of));
-        for (Cut cut : of.device().mirrors.values().iterator().next().past.cuts()) {
+        for (Cut cut : of.device().mirrors.values().iterator().next().versions.cuts()) {
             int[] found = new int[now.length];
             for (int page = 0; page < found.length; page++) {
                 StoreRequest read =

@@ -101,7 +101,7 @@ class SnapshotModelTest {
         device =
                 new BenchDevice(
                         disk,
-                        new Surroundings(Samples.boot("boot-1"), random::nextLong),
+                        new DeviceEnvironment(Samples.boot("boot-1"), random::nextLong),
                         random.nextBoolean() ? BenchDevice.OPTIONS : BenchDevice.AHEAD);
     }
 
@@ -296,7 +296,7 @@ class SnapshotModelTest {
         long blocks = 0;
         for (MirrorId mirror : List.of(M1, M2)) {
             MirrorState left = Objects.requireNonNull(device.device().mirrors.get(mirror));
-            assertEquals(1, left.past.maps().size());
+            assertEquals(1, left.versions.maps().size());
             StoreAnswer kinds =
                     device.settle(mirror, new StoreRequest.Survey(Samples.range(0, BLOCKS)));
             for (byte kind : assertInstanceOf(StoreAnswer.Kinds.class, kinds).kinds()) {

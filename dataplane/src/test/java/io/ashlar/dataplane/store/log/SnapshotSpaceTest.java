@@ -45,7 +45,7 @@ class SnapshotSpaceTest {
         device =
                 new BenchDevice(
                         disk,
-                        new Surroundings(Samples.boot("boot-1"), () -> 5),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 1 << 10, 1));
         assertDone(
                 device.settle(
@@ -92,7 +92,7 @@ class SnapshotSpaceTest {
 
     /** What a snapshot may take is asked for before it has a seq: then it is refused no more. */
     @Test
-    void aSnapshotOfAFullDeviceLeavesTheMarginToChangesThatAreOnTheirWay() {
+    void aSnapshotOfAFullDeviceLeavesTheMarginToChangesInFlight() {
         while (device.roomBytes() > 0 && writeTo(written) instanceof StoreAnswer.Done) {
             written++;
         }

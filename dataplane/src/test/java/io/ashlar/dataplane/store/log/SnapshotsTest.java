@@ -45,18 +45,18 @@ class SnapshotsTest {
 
     @TempDir Path directory;
     private LogStore store;
-    private Asker asker;
+    private BlockingClient client;
 
     @BeforeEach
     void format() {
         DeviceFormat.format(directory, DEVICE, CLUSTER, ByteSize.parse("32MiB"));
         open();
-        asker.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
+        client.done(M1, new StoreRequest.Create(label(5, BLOCKS)));
     }
 
     private void open() {
         store = LogStore.open(directory, CLUSTER);
-        asker = new Asker(store);
+        client = new BlockingClient(store);
     }
 
     private void reopen() {
@@ -72,37 +72,37 @@ class SnapshotsTest {
     /** Takes a snapshot as change {@code seq}. */
     private Cut cut(long snapshot, long seq) {
         SnapshotId id = new SnapshotId(snapshot);
-        asker.done(M1, write(1, seq, new Change.Snapshot(id), 0));
+        client.done(M1, write(1, seq, new Change.Snapshot(id), 0));
         return new Cut(id, new Position(1, seq));
     }
 
     private Payload read(Cut cut, BlockRange range) {
-        StoreAnswer answer = asker.ask(M1, new StoreRequest.ReadAsOf(cut, range));
+        StoreAnswer answer = client.ask(M1, new StoreRequest.ReadAsOf(cut, range));
         return assertInstanceOf(StoreAnswer.Blocks.class, answer).payload();
     }
 
     private byte[] kinds(Cut cut, BlockRange range) {
-        StoreAnswer answer = asker.ask(M1, new StoreRequest.SurveyAsOf(cut, range));
+        StoreAnswer answer = client.ask(M1, new StoreRequest.SurveyAsOf(cut, range));
         return assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds();
     }
 
     private List<Cut> cuts() {
-        StoreAnswer answer = asker.ask(M1, new StoreRequest.ListCuts());
+        StoreAnswer answer = client.ask(M1, new StoreRequest.ListCuts());
         return assertInstanceOf(StoreAnswer.Cuts.class, answer).cuts();
     }
 
     @Test
     void aSnapshotKeepsWhatLaterChangesReplace() {
-        asker.done(M1, write(1, 1, 10, payload(1, 4)));
+        client.done(M1, write(1, 1, 10, payload(1, 4)));
         Cut cut = cut(7, 2);
-        asker.done(M1, write(1, 3, 11, payload(2, 1)));
-        asker.done(M1, zero(1, 4, range(12, 1), true));
-        asker.done(M1, write(1, 5, 14, payload(3, 1)));
-        asker.done(M1, write(1, 6, 11, payload(4, 1)));
+        client.done(M1, write(1, 3, 11, payload(2, 1)));
+        client.done(M1, zero(1, 4, range(12, 1), true));
+        client.done(M1, write(1, 5, 14, payload(3, 1)));
+        client.done(M1, write(1, 6, 11, payload(4, 1)));
         for (int i = 0; i < 2; i++) {
             assertEquals(payload(1, 4), read(cut, range(10, 4)));
             assertEquals(Payload.zeros(1), read(cut, range(14, 1)));
-            assertEquals(payload(4, 1), asker.read(M1, range(11, 1)));
+            assertEquals(payload(4, 1), client.read(M1, range(11, 1)));
             assertArrayEquals(
                     new byte[] {PageImage.ABSENT, PageImage.DATA, PageImage.DATA, PageImage.DATA},
                     kinds(cut, range(9, 4)));
@@ -113,12 +113,12 @@ class SnapshotsTest {
     }
 
     @Test
-    void tellsWhatChangedSinceAPlaceOfWhichThereIsNoSnapshot() {
-        asker.done(M1, write(1, 1, 10, payload(1, 4)));
-        asker.done(M1, write(1, 2, 11, payload(2, 1)));
+    void listsChangesSinceAPositionWithoutASnapshot() {
+        client.done(M1, write(1, 1, 10, payload(1, 4)));
+        client.done(M1, write(1, 2, 11, payload(2, 1)));
         Cut cut = cut(7, 3);
-        asker.done(M1, zero(1, 4, range(12, 1), true));
-        asker.done(M1, write(1, 5, 600, payload(3, 2)));
+        client.done(M1, zero(1, 4, range(12, 1), true));
+        client.done(M1, write(1, 5, 600, payload(3, 2)));
         Cut later = cut(8, 6);
         for (int i = 0; i < 2; i++) {
             assertEquals(List.of(11L), changed(cut, 1));
@@ -126,15 +126,16 @@ class SnapshotsTest {
             assertEquals(List.of(12L, 600L, 601L), changed(later, 3));
             reopen();
         }
-        asker.done(M1, new StoreRequest.KeepSnapshots(Set.of(later.snapshot()), KnownIds.below(9)));
+        client.done(
+                M1, new StoreRequest.KeepSnapshots(Set.of(later.snapshot()), KnownIds.below(9)));
         assertEquals(List.of(12L, 600L, 601L), changed(later, 3));
-        StoreAnswer refused = asker.ask(M1, new StoreRequest.ListSince(cut, 1, range(0, 1000)));
+        StoreAnswer refused = client.ask(M1, new StoreRequest.ListSince(cut, 1, range(0, 1000)));
         assertEquals(
                 ErrorCode.NOT_FOUND, assertInstanceOf(StoreAnswer.Failed.class, refused).code());
     }
 
     private List<Long> changed(Cut cut, long after) {
-        StoreAnswer answer = asker.ask(M1, new StoreRequest.ListSince(cut, after, range(0, 1000)));
+        StoreAnswer answer = client.ask(M1, new StoreRequest.ListSince(cut, after, range(0, 1000)));
         byte[] kinds = assertInstanceOf(StoreAnswer.Kinds.class, answer).kinds();
         return LongStream.range(0, kinds.length)
                 .filter(block -> kinds[(int) block] != PageImage.ABSENT)
@@ -143,24 +144,24 @@ class SnapshotsTest {
     }
 
     @Test
-    void anotherTryOfASnapshotTakesThePlaceOfTheFirst() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+    void aRetriedSnapshotReplacesTheFirstAttempt() {
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
         Cut first = cut(7, 2);
-        asker.done(M1, write(1, 3, 10, payload(2, 1)));
+        client.done(M1, write(1, 3, 10, payload(2, 1)));
         Cut second = cut(7, 4);
-        asker.done(M1, write(1, 5, 10, payload(3, 1)));
+        client.done(M1, write(1, 5, 10, payload(3, 1)));
         assertEquals(payload(2, 1), read(second, range(10, 1)));
         assertEquals(
                 ErrorCode.NOT_FOUND,
-                asker.failed(M1, new StoreRequest.ReadAsOf(first, range(10, 1))).code());
+                client.failed(M1, new StoreRequest.ReadAsOf(first, range(10, 1))).code());
     }
 
     @Test
     void aSnapshotIsAChangeThatCanBeAskedForAgain() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
         cut(7, 2);
         reopen();
-        StoreAnswer answer = asker.ask(M1, new StoreRequest.ReadTail(1, 9, 1 << 20));
+        StoreAnswer answer = client.ask(M1, new StoreRequest.ReadTail(1, 9, 1 << 20));
         List<JournalRecord.Write> tail = assertInstanceOf(StoreAnswer.Tail.class, answer).records();
         assertEquals(2, tail.size());
         assertEquals(
@@ -171,20 +172,20 @@ class SnapshotsTest {
 
     @Test
     void aCopyBringsWhatSnapshotsNeedOfABlock() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
         Cut one = new Cut(new SnapshotId(3), new Position(1, 4));
         Cut two = new Cut(new SnapshotId(4), new Position(2, 6));
         BlockSet stale = new BlockSet();
         stale.add(range(10, 2));
-        asker.done(
+        client.done(
                 M1,
                 new StoreRequest.Append(
                         new JournalRecord.ResyncStart(
                                 new Position(2, 8), stale, List.of(one, two))));
-        asker.done(M1, write(2, 9, 10, payload(9, 1)));
+        client.done(M1, write(2, 9, 10, payload(9, 1)));
         assertEquals(
                 ErrorCode.NOT_FOUND,
-                asker.failed(M1, new StoreRequest.ReadAsOf(one, range(10, 1))).code());
+                client.failed(M1, new StoreRequest.ReadAsOf(one, range(10, 1))).code());
         PageImage image =
                 new PageImage(
                         0,
@@ -192,12 +193,12 @@ class SnapshotsTest {
                         new long[] {3, 5, 9},
                         new byte[] {PageImage.DATA, PageImage.HOLE, PageImage.DATA},
                         payload(5, 2));
-        asker.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        client.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
         for (int i = 0; i < 2; i++) {
             assertEquals(payload(5, 2).slice(0, 1), read(one, range(10, 1)));
             assertEquals(Payload.zeros(1), read(two, range(10, 1)));
-            assertEquals(payload(5, 2).slice(1, 1), asker.read(M1, range(10, 1)));
-            StoreAnswer answer = asker.ask(M1, new StoreRequest.ReadImage(0, image.mask()));
+            assertEquals(payload(5, 2).slice(1, 1), client.read(M1, range(10, 1)));
+            StoreAnswer answer = client.ask(M1, new StoreRequest.ReadImage(0, image.mask()));
             PageImage back = assertInstanceOf(StoreAnswer.Image.class, answer).image();
             assertArrayEquals(image.indexes(), back.indexes());
             assertArrayEquals(image.seqs(), back.seqs());
@@ -211,14 +212,14 @@ class SnapshotsTest {
     /** Else the mirror would take a block for stale that its coordinator copies no more. */
     @Test
     void aResyncEndsSnapshotsThatWereDeletedWhileTheMirrorWasAway() {
-        asker.done(M1, write(1, 1, 10, payload(1, 2)));
+        client.done(M1, write(1, 1, 10, payload(1, 2)));
         cut(7, 2);
         BlockSet stale = new BlockSet();
         stale.add(range(10, 2));
         JournalRecord start = new JournalRecord.ResyncStart(new Position(2, 8), stale);
-        asker.done(M1, new StoreRequest.Append(start));
+        client.done(M1, new StoreRequest.Append(start));
         assertEquals(List.of(), cuts());
-        asker.done(M1, write(2, 9, 10, payload(9, 1)));
+        client.done(M1, write(2, 9, 10, payload(9, 1)));
         reopen();
         assertEquals(1, store.recovered().getFirst().stale().size());
     }
@@ -226,21 +227,21 @@ class SnapshotsTest {
     /** The source of the resync has not heard of the deletion yet. */
     @Test
     void aResyncDoesNotBringBackASnapshotWhoseOldVersionsWereDropped() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
         Cut deleted = cut(7, 2);
-        asker.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(8)));
-        asker.done(M1, write(1, 3, 10, payload(2, 1)));
+        client.done(M1, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(8)));
+        client.done(M1, write(1, 3, 10, payload(2, 1)));
         Cut missed = new Cut(new SnapshotId(8), new Position(2, 4));
 
         JournalRecord start =
                 new JournalRecord.ResyncStart(
                         new Position(2, 8), new BlockSet(), List.of(deleted, missed));
-        asker.done(M1, new StoreRequest.Append(start));
+        client.done(M1, new StoreRequest.Append(start));
 
         for (int i = 0; i < 2; i++) {
             assertEquals(
                     ErrorCode.NOT_FOUND,
-                    asker.failed(M1, new StoreRequest.ReadAsOf(deleted, range(10, 1))).code());
+                    client.failed(M1, new StoreRequest.ReadAsOf(deleted, range(10, 1))).code());
             assertEquals(payload(2, 1), read(missed, range(10, 1)));
             reopen();
         }
@@ -249,17 +250,17 @@ class SnapshotsTest {
     @Test
     void aCopyOfNothingChangesNothing() {
         PageImage image = new PageImage(0, new int[0], new long[0], new byte[0], payload(1, 0));
-        asker.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+        client.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
         reopen();
-        assertEquals(payload(1, 1), asker.read(M1, range(10, 1)));
+        assertEquals(payload(1, 1), client.read(M1, range(10, 1)));
     }
 
     /** What a mirror keeps room for, another snapshot need not ask for. */
     @Test
-    void copiesKeepRoomForWhatSnapshotsWillNeed() {
+    void copiesReserveSpaceForOldVersions() {
         Cut cut = new Cut(new SnapshotId(3), new Position(1, 4));
-        asker.done(
+        client.done(
                 M1,
                 new StoreRequest.Append(
                         new JournalRecord.ResyncStart(
@@ -271,8 +272,8 @@ class SnapshotsTest {
                         new long[] {3},
                         new byte[] {PageImage.DATA},
                         payload(5, 1));
-        asker.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
-        StoreAnswer answer = asker.ask(M1, new StoreRequest.ListCuts());
+        client.done(M1, new StoreRequest.Append(new JournalRecord.CopyPage(image)));
+        StoreAnswer answer = client.ask(M1, new StoreRequest.ListCuts());
         assertEquals(0, assertInstanceOf(StoreAnswer.Cuts.class, answer).nextBytes());
     }
 
@@ -284,31 +285,32 @@ class SnapshotsTest {
             stale.add(range(page * 256, 1));
         }
         MirrorId large = new MirrorId(9);
-        asker.done(large, new StoreRequest.Create(label(6, 60_000L * 256)));
+        client.done(large, new StoreRequest.Create(label(6, 60_000L * 256)));
         Cut cut = new Cut(new SnapshotId(3), new Position(1, 4));
         JournalRecord start =
                 new JournalRecord.ResyncStart(new Position(2, 8), stale, List.of(cut));
-        assertEquals(ErrorCode.INVALID, asker.failed(large, new StoreRequest.Append(start)).code());
+        assertEquals(
+                ErrorCode.INVALID, client.failed(large, new StoreRequest.Append(start)).code());
         byte[] table = Files.readAllBytes(directory.resolve(DeviceTable.NAME + "-a"));
         assertEquals(DeviceTable.VERSION, table[Integer.BYTES]);
     }
 
     @Test
-    void givesUpSnapshotsThatAreNotToBeKept() {
-        asker.done(M1, write(1, 1, 10, payload(1, 1)));
+    void deletesSnapshotsThatAreNotInTheKeepList() {
+        client.done(M1, write(1, 1, 10, payload(1, 1)));
         Cut one = cut(1, 2);
-        asker.done(M1, write(1, 3, 10, payload(2, 1)));
+        client.done(M1, write(1, 3, 10, payload(2, 1)));
         Cut two = cut(2, 4);
-        asker.done(M1, write(1, 5, 10, payload(3, 1)));
+        client.done(M1, write(1, 5, 10, payload(3, 1)));
         Cut three = cut(3, 6);
-        asker.done(
+        client.done(
                 M1, new StoreRequest.KeepSnapshots(Set.of(new SnapshotId(2)), KnownIds.below(3)));
         for (int i = 0; i < 2; i++) {
             assertEquals(List.of(two, three), cuts());
             assertEquals(payload(2, 1), read(two, range(10, 1)));
             assertEquals(
                     ErrorCode.NOT_FOUND,
-                    asker.failed(M1, new StoreRequest.ReadAsOf(one, range(10, 1))).code());
+                    client.failed(M1, new StoreRequest.ReadAsOf(one, range(10, 1))).code());
             reopen();
         }
     }

@@ -37,20 +37,21 @@ class StaleRecordsTest {
         ForgetfulDisk disk = new ForgetfulDisk();
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, 8L * SEGMENT, SEGMENT, 512));
-        BenchDevice device = new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), salts));
+        BenchDevice device =
+                new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), salts));
         device.settle(Samples.M1, new StoreRequest.Create(Samples.label(5, 600)));
         disk = disk.settled();
-        device = new BenchDevice(disk, new Surroundings(Samples.boot("boot-1"), salts));
+        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), salts));
         device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(1, 1)));
         device.settle(Samples.M1, Samples.write(1, 2, 4, Samples.payload(2, 1)));
 
         disk = crashed(disk, (write, units) -> write == 0 ? 0 : units);
-        device = new BenchDevice(disk, new Surroundings(Samples.boot("boot-2"), salts));
+        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-2"), salts));
         assertEquals(Position.START, device.recovered().getFirst().last());
         device.settle(Samples.M1, Samples.write(1, 1, 3, Samples.payload(3, 1)));
 
         disk = crashed(disk, ForgetfulDisk.ALL);
-        device = new BenchDevice(disk, new Surroundings(Samples.boot("boot-3"), salts));
+        device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-3"), salts));
         return device.recovered().getFirst().last();
     }
 

@@ -14,11 +14,11 @@ final class UnneededVersions {
         long unneeded = 0;
         for (MirrorState mirror : device.device().mirrors.values()) {
             for (int page = 0; page < mirror.map.pages(); page++) {
-                List<MapPage> old = mirror.past.old(page);
+                List<MapPage> old = mirror.versions.old(page);
                 for (int i = 0; i < Blocks.PER_PAGE && !old.isEmpty(); i++) {
                     int index = i;
-                    unneeded += old.stream().filter(layer -> layer.knows(index)).count();
-                    unneeded -= mirror.past.needed(old, page, index).size();
+                    unneeded += old.stream().filter(layer -> layer.hasEntry(index)).count();
+                    unneeded -= mirror.versions.needed(old, page, index).size();
                 }
             }
         }

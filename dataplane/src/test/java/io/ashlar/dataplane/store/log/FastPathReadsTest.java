@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /**
  * What a read may be answered with that does not pass by the device's thread, one step at a time.
  */
-final class QuickReadsTest {
+final class FastPathReadsTest {
 
     private static final long BLOCKS = 16 << 8;
 
@@ -43,7 +43,7 @@ final class QuickReadsTest {
     private boolean diskFails;
     private long seq;
     private BenchDevice device;
-    private QuickReads quick;
+    private FastPathReads quick;
 
     /** A page cache that has everything, unless told otherwise. */
     private final class Cache implements CachedBytes {
@@ -92,10 +92,10 @@ final class QuickReadsTest {
         device =
                 new BenchDevice(
                         new FaultyFiles(disk, fault),
-                        new Surroundings(Samples.boot("boot-1"), () -> 5),
+                        new DeviceEnvironment(Samples.boot("boot-1"), () -> 5),
                         new LogOptions(1 << 20, 8 << 20, 16 << 20, 0, 4, 1));
         device.settle(M1, new StoreRequest.Create(Samples.label(1, BLOCKS)));
-        quick = device.quickReads(diskReads, (id, request, reply) -> leftOver.add(request));
+        quick = device.fastPathReads(diskReads, (id, request, reply) -> leftOver.add(request));
     }
 
     private boolean take(long first, int count) {
@@ -121,7 +121,7 @@ final class QuickReadsTest {
     }
 
     @Test
-    void answersOnTheSpotWhatTheCacheHasAndZeros() {
+    void answersCachedBlocksAndZerosInline() {
         write(10, payload(1, 3));
         write(14, payload(2, 1));
         assertTrue(take(9, 7));
@@ -136,7 +136,7 @@ final class QuickReadsTest {
     }
 
     @Test
-    void leavesLongReadsAndWhatThereIsNotToTheDevice() {
+    void leavesLongAndInvalidReadsToTheDeviceThread() {
         assertFalse(take(0, 17));
         assertFalse(take(BLOCKS, 1));
         assertFalse(quick.take(M2, new StoreRequest.Read(range(0, 1)), answers::add));
@@ -147,7 +147,7 @@ final class QuickReadsTest {
 
     /** The map names the place already, the bytes are in a buffer: the file has others there. */
     @Test
-    void asksNoFileForWhatIsNotWrittenYet() {
+    void doesNotReadTheFileForBufferedRecords() {
         write(10, payload(1, 1));
         device.ask(M1, next(10, payload(2, 1)));
         assertFalse(take(10, 1));
@@ -179,7 +179,7 @@ final class QuickReadsTest {
     }
 
     @Test
-    void aReadOfTheDiskIsDoneAnewIfItsSegmentIsUsedAgainMeanwhile() throws Exception {
+    void aDiskReadIsRepeatedIfItsSegmentIsReused() throws Exception {
         write(10, payload(1, 1));
         cache.has = false;
         assertTrue(take(10, 1));
@@ -187,8 +187,8 @@ final class QuickReadsTest {
         cache.has = true;
         reuseAllSegments();
         CompletableFuture<StoreRequest> left = new CompletableFuture<>();
-        QuickReads other =
-                device.quickReads(diskReads, (id, request, reply) -> left.complete(request));
+        FastPathReads other =
+                device.fastPathReads(diskReads, (id, request, reply) -> left.complete(request));
         cache.has = false;
         assertTrue(
                 other.take(
@@ -205,7 +205,7 @@ final class QuickReadsTest {
     }
 
     @Test
-    void readsFromTheDiskWhatTheCacheHasNot() {
+    void readsUncachedBlocksFromTheDisk() {
         write(10, payload(1, 3));
         cache.has = false;
         CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();
@@ -251,18 +251,18 @@ final class QuickReadsTest {
     void everyChangeOfAMapMovesItsStamp() throws IOException {
         Device inside = device.device();
         BlockMap map = map();
-        long seen = inside.stamp.look();
-        assertTrue(inside.stamp.holds(seen));
+        long seen = inside.stamp.beginRead();
+        assertTrue(inside.stamp.validate(seen));
 
         write(10, payload(1, 1));
         long written = moved(seen);
         for (int page = 1; page < 12; page++) {
             write(page * 256L, payload(page, 1));
         }
-        assertTrue(map.glimpse(10).isEmpty(), "a page more than fit into memory is still there");
+        assertTrue(map.peek(10).isEmpty(), "a page more than fit into memory is still there");
         seen = moved(written);
         map.pageOf(10);
-        assertTrue(map.glimpse(10).isPresent());
+        assertTrue(map.peek(10).isPresent());
         seen = moved(seen);
         assertTrue(map.evict(map.page(0)));
         seen = moved(seen);
@@ -272,21 +272,21 @@ final class QuickReadsTest {
 
     private long moved(long before) {
         Device inside = device.device();
-        assertFalse(inside.stamp.holds(before));
-        assertNotEquals(before, inside.stamp.look());
-        assertTrue(inside.stamp.holds(inside.stamp.look()));
-        return inside.stamp.look();
+        assertFalse(inside.stamp.validate(before));
+        assertNotEquals(before, inside.stamp.beginRead());
+        assertTrue(inside.stamp.validate(inside.stamp.beginRead()));
+        return inside.stamp.beginRead();
     }
 
     @Test
-    void nothingHoldsWhileSomethingChanges() {
-        MapStamp stamp = new MapStamp();
-        long before = stamp.look();
-        stamp.begin();
-        assertFalse(stamp.holds(before));
-        assertFalse(stamp.holds(stamp.look()));
-        stamp.end();
-        assertFalse(stamp.holds(before));
-        assertTrue(stamp.holds(stamp.look()));
+    void noReadValidatesDuringAChange() {
+        MapSeqLock stamp = new MapSeqLock();
+        long before = stamp.beginRead();
+        stamp.beginWrite();
+        assertFalse(stamp.validate(before));
+        assertFalse(stamp.validate(stamp.beginRead()));
+        stamp.endWrite();
+        assertFalse(stamp.validate(before));
+        assertTrue(stamp.validate(stamp.beginRead()));
     }
 }

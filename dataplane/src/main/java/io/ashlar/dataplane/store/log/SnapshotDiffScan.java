@@ -14,13 +14,13 @@ import java.util.function.Consumer;
  * them. Only maps are read, and of pages in which nothing changed since then not even those: the
  * index tells.
  */
-final class SinceWalk implements LongWork.Job {
+final class SnapshotDiffScan implements IncrementalJobs.Job {
 
     private final MirrorState mirror;
     private final long at;
     private final long after;
     private final BlockRange range;
-    private final BooleanSupplier has;
+    private final BooleanSupplier hasSnapshot;
     private final Consumer<StoreAnswer> reply;
     private final byte[] kinds;
     private final int last;
@@ -29,18 +29,18 @@ final class SinceWalk implements LongWork.Job {
     /**
      * Of a range that lies in the mirror.
      *
-     * @param has whether the mirror still has what is asked for; if not it has refused
+     * @param hasSnapshot whether the mirror still has what is asked for; if not it has refused
      */
-    SinceWalk(
+    SnapshotDiffScan(
             MirrorState mirror,
-            StoreRequest.ListSince asked,
-            BooleanSupplier has,
+            StoreRequest.ListSince request,
+            BooleanSupplier hasSnapshot,
             Consumer<StoreAnswer> reply) {
         this.mirror = mirror;
-        this.at = asked.cut().at().seq();
-        this.after = asked.after();
-        this.range = asked.range();
-        this.has = has;
+        this.at = request.cut().at().seq();
+        this.after = request.after();
+        this.range = request.range();
+        this.hasSnapshot = hasSnapshot;
         this.reply = reply;
         this.kinds = new byte[range.count()];
         Arrays.fill(kinds, PageImage.ABSENT);
@@ -50,11 +50,11 @@ final class SinceWalk implements LongWork.Job {
 
     @Override
     public boolean step(int pages) {
-        if (!has.getAsBoolean()) {
+        if (!hasSnapshot.getAsBoolean()) {
             return true;
         }
         // What replaced an old version is newer than it: a look at the newest is enough.
-        next = mirror.map.eachChanged(after, next, last + 1, pages, this::look);
+        next = mirror.map.forEachChanged(after, next, last + 1, pages, this::visit);
         if (next <= last) {
             return false;
         }
@@ -62,14 +62,14 @@ final class SinceWalk implements LongWork.Job {
         return true;
     }
 
-    private void look(MapPage now, int number) {
+    private void visit(MapPage now, int number) {
         long first = (long) number * Blocks.PER_PAGE;
         int end = (int) Math.min(Blocks.PER_PAGE, range.end() - first);
         for (int i = (int) Math.max(0, range.first() - first); i < end; i++) {
             if (isNewer(now, i)) {
-                MapPage page = mirror.past.asOf(now, first + i, at);
+                MapPage page = mirror.versions.asOf(now, first + i, at);
                 if (isNewer(page, i)) {
-                    kinds[(int) (first + i - range.first())] = page.told(i);
+                    kinds[(int) (first + i - range.first())] = page.reportedKind(i);
                 }
             }
         }

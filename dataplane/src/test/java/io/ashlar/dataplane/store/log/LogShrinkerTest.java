@@ -24,17 +24,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Space that a device does not need any more returns to its file system. */
-class SurplusTest {
+class LogShrinkerTest {
 
     private static final int SEGMENT = 64 << 10;
     private static final long CAPACITY = 128L * SEGMENT;
     private static final int WRITES = 900;
-    private static final int LONG = 3 * Surplus.PATIENCE_SECONDS;
+    private static final int LONG = 3 * LogShrinker.DELAY_SECONDS;
 
     private final Random random = new Random(3);
 
     private BenchDevice open(DeviceFiles files, String boot) throws IOException {
-        return new BenchDevice(files, new Surroundings(Samples.boot(boot), random::nextLong));
+        return new BenchDevice(files, new DeviceEnvironment(Samples.boot(boot), random::nextLong));
     }
 
     private static void done(BenchDevice device, MirrorId mirror, StoreRequest request) {
@@ -81,13 +81,12 @@ class SurplusTest {
     }
 
     @Test
-    void theFileSystemGetsItBackInTimeAndTheLogGrowsAgain(@TempDir Path directory)
-            throws IOException {
+    void theLogShrinksAfterTheDelayAndCanGrowAgain(@TempDir Path directory) throws IOException {
         BenchDevice device = thinnedOut(DirectoryFiles.hold(directory), 60);
         DeviceFile log = device.device().log;
         long before = log.size();
 
-        device.pass(Surplus.PATIENCE_SECONDS - 1);
+        device.pass(LogShrinker.DELAY_SECONDS - 1);
         assertTrue(log.size() >= before);
         device.pass(LONG);
 
@@ -106,7 +105,7 @@ class SurplusTest {
     /** With a spread of 6 every segment holds something, those in front, too. */
     @ParameterizedTest
     @ValueSource(ints = {6, 20, WRITES + 1})
-    void itComesToRestAlsoAfterARestart(int spread) throws IOException {
+    void shrinkingEndsAlsoAfterARestart(int spread) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         thinnedOut(disk, spread).close();
         BenchDevice device = open(disk, "boot-1");
@@ -154,13 +153,13 @@ class SurplusTest {
     void aBusyDeviceIsLeftAlone() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         BenchDevice device = thinnedOut(disk, WRITES + 1);
-        device.pass(Surplus.PATIENCE_SECONDS - 1);
-        for (long last = 0; last <= Surplus.BUSY_BYTES / 4096; last++) {
+        device.pass(LogShrinker.DELAY_SECONDS - 1);
+        for (long last = 0; last <= LogShrinker.BUSY_BYTES / 4096; last++) {
             done(device, M2, write(last, 0));
         }
         long before = device.device().log.size();
 
-        device.pass(Surplus.PATIENCE_SECONDS - 1);
+        device.pass(LogShrinker.DELAY_SECONDS - 1);
 
         assertEquals(before, device.device().log.size());
     }

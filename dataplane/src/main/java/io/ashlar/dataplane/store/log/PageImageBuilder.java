@@ -14,7 +14,7 @@ import java.util.List;
  *
  * <p>An old version that cannot be read is in the image as lost: the block itself is worth copying.
  */
-final class ImageDraft {
+final class PageImageBuilder {
 
     private static final int NOT_READ = -1;
 
@@ -30,14 +30,14 @@ final class ImageDraft {
      */
     private record Version(int index, MapPage from, byte kind, long seq, boolean old, int read) {}
 
-    ImageDraft(MirrorState mirror, int page, long[] mask) {
+    PageImageBuilder(MirrorState mirror, int page, long[] mask) {
         this.page = page;
         MapPage now = mirror.map.page(page);
-        List<MapPage> old = mirror.past.old(page);
+        List<MapPage> old = mirror.versions.old(page);
         for (int index : BlockSet.indexes(mask)) {
             List<MapPage> all = new ArrayList<>();
             if (!old.isEmpty()) {
-                all.addAll(mirror.past.needed(old, page, index));
+                all.addAll(mirror.versions.needed(old, page, index));
             }
             all.add(now);
             if (!add(index, all)) {

@@ -11,16 +11,16 @@ import java.util.Optional;
 /**
  * What a journal takes: the rules of {@link JournalRecord}, checked before anything is appended.
  */
-final class Admission {
+final class AppendRules {
 
-    private Admission() {}
+    private AppendRules() {}
 
     /** Why a record may not be appended to this mirror's journal. */
-    static Optional<String> objection(MirrorState mirror, JournalRecord record) {
+    static Optional<String> rejection(MirrorState mirror, JournalRecord record) {
         boolean good =
                 switch (record) {
                     case JournalRecord.Write w ->
-                            mirror.holds(w.change().range())
+                            mirror.contains(w.change().range())
                                     && w.position().seq() == mirror.last.seq() + 1
                                     && w.position().seq() <= MapPage.MAX_SEQ;
                     case JournalRecord.ResyncStart r ->
@@ -48,7 +48,7 @@ final class Admission {
             if (image.seqs()[i] < 0
                     || image.seqs()[i] > MapPage.MAX_SEQ
                     || image.indexes()[i] >= Blocks.PER_PAGE
-                    || !mirror.holds(new BlockRange(image.block(i), 1))) {
+                    || !mirror.contains(new BlockRange(image.block(i), 1))) {
                 return false;
             }
         }
@@ -67,17 +67,18 @@ final class Admission {
     }
 
     /** Pages that old versions may take because of a record that brings snapshots. */
-    static int pagesToCome(MirrorState mirror, JournalRecord record) {
-        boolean brings =
+    static int pagesToReserve(MirrorState mirror, JournalRecord record) {
+        boolean addsSnapshots =
                 switch (record) {
                     case JournalRecord.Write write -> write.change() instanceof Change.Snapshot;
                     case JournalRecord.ResyncStart start ->
-                            !mirror.past
+                            !mirror.versions
                                     .cuts()
-                                    .containsAll(start.cutsFor(mirror.last, mirror.past.cuts()));
+                                    .containsAll(
+                                            start.cutsFor(mirror.last, mirror.versions.cuts()));
                     case JournalRecord.CopyPage _, JournalRecord.Repair _ -> false;
                 };
-        return brings ? mirror.past.cost() : 0;
+        return addsSnapshots ? mirror.versions.cost() : 0;
     }
 
     /**
@@ -87,20 +88,20 @@ final class Admission {
      *
      * @param padded length of the record
      */
-    static long grows(MirrorState mirror, JournalRecord record, long padded) {
+    static long liveBytesAdded(MirrorState mirror, JournalRecord record, long padded) {
         if (!(record instanceof JournalRecord.CopyPage(PageImage image))) {
             return padded;
         }
         int more = image.data().blocks();
-        for (BlockMap map : mirror.past.maps()) {
+        for (BlockMap map : mirror.versions.maps()) {
             MapPage page = map.page(image.page());
             for (int index : BlockSet.indexes(image.mask())) {
                 more -= page.at(index) == 0 ? 0 : 1;
             }
         }
         boolean page = mirror.map.page(image.page()) == mirror.map.empty();
-        if (more > 0 && page && !mirror.past.cuts().isEmpty()) {
-            more++; // for old versions, see Past.copied
+        if (more > 0 && page && !mirror.versions.cuts().isEmpty()) {
+            more++; // for old versions, see SnapshotVersions.copied
         }
         return Math.max(0, (long) more << Blocks.SHIFT);
     }

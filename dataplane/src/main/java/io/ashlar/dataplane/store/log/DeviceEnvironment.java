@@ -10,21 +10,21 @@ import org.slf4j.LoggerFactory;
 /**
  * What a device takes from outside: inputs, so that a test repeats exactly.
  *
- * @param life of what is written and not synced
+ * @param cacheIdentity of what is written and not synced
  * @param salts random numbers
  */
-record Surroundings(CacheLife life, LongSupplier salts) {
-    private static final Logger LOG = LoggerFactory.getLogger(Surroundings.class);
+record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceEnvironment.class);
 
     /** Those of a directory on this machine. */
-    static Surroundings of(Path directory) throws IOException {
+    static DeviceEnvironment of(Path directory) throws IOException {
         SecureRandom random = new SecureRandom();
-        CacheLife life = CacheLife.of(directory);
-        if (life.mount().isEmpty()) {
+        PageCacheIdentity cacheIdentity = PageCacheIdentity.of(directory);
+        if (cacheIdentity.mount().isEmpty()) {
             LOG.warn(
                     "the file system of {} does not tell when it was mounted anew: after its failure, restart the machine",
                     directory);
         }
-        return new Surroundings(life, random::nextLong);
+        return new DeviceEnvironment(cacheIdentity, random::nextLong);
     }
 }

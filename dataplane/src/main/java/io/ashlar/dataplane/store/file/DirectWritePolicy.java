@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * megabytes are under way: a slower disk is better left to the kernel, which writes behind. One
  * thread at a time.
  */
-final class DirectPace {
+final class DirectWritePolicy {
     /** How long a write may hold up its writer. */
     private static final long WRITE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
@@ -15,7 +15,7 @@ final class DirectPace {
     private static final long BYTE_NANOS = 4;
 
     /** Writes may fall behind by so much: any disk pauses now and then. */
-    private static final long BEHIND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** So much goes through the cache before the disk is tried again. */
     static final long PAUSE_BYTES = 512L << 20;
@@ -29,7 +29,7 @@ final class DirectPace {
     private static final int GROWTH = 4;
 
     private long nextPauseBytes = PAUSE_BYTES;
-    private long behindNanos;
+    private long lagNanos;
     private long pauseBytes;
 
     /** Whether these bytes go past the cache; else they count as written through it. */
@@ -40,17 +40,17 @@ final class DirectPace {
     }
 
     /** A write past the cache has held up its writer for so long. */
-    void took(long nanos, int bytes) {
-        behindNanos = Math.max(0, behindNanos + nanos - WRITE_NANOS - BYTE_NANOS * bytes);
+    void recordWrite(long nanos, int bytes) {
+        lagNanos = Math.max(0, lagNanos + nanos - WRITE_NANOS - BYTE_NANOS * bytes);
         nextPauseBytes = Math.max(PAUSE_BYTES, nextPauseBytes - (long) GROWTH * bytes);
-        if (behindNanos > BEHIND_NANOS) {
+        if (lagNanos > MAX_LAG_NANOS) {
             pause();
         }
     }
 
     /** The next writes go through the cache. */
     void pause() {
-        behindNanos = 0;
+        lagNanos = 0;
         pauseBytes = nextPauseBytes;
         nextPauseBytes = Math.min(LONGEST_PAUSE_BYTES, GROWTH * nextPauseBytes);
     }

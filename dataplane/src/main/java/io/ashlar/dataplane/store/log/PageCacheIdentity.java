@@ -18,19 +18,19 @@ import org.slf4j.LoggerFactory;
  *     mounted elsewhere meanwhile: a container's mounts are new at each start, and what was written
  *     is still there. It also names the log file. Empty where the file system does not tell
  */
-record CacheLife(String bootId, String mount) {
+record PageCacheIdentity(String bootId, String mount) {
 
-    static final CacheLife UNKNOWN = new CacheLife("", "");
+    static final PageCacheIdentity UNKNOWN = new PageCacheIdentity("", "");
 
-    private static final Logger LOG = LoggerFactory.getLogger(CacheLife.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PageCacheIdentity.class);
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path BLOCK_DEVICES = Path.of("/sys/dev/block");
     private static final Path FILE_SYSTEMS = Path.of("/sys/fs");
 
     /** The current one of what is written below a directory. */
-    static CacheLife of(Path directory) throws IOException {
+    static PageCacheIdentity of(Path directory) throws IOException {
         String mount = mount(directory);
-        return new CacheLife(
+        return new PageCacheIdentity(
                 Files.readString(BOOT_ID).strip(),
                 mount.isEmpty() ? "" : mount + logFile(directory));
     }
@@ -51,7 +51,7 @@ record CacheLife(String bootId, String mount) {
     }
 
     /** Whether what was written in that one, and not synced, may be gone in this one. */
-    boolean mayLackWhatWasWrittenIn(CacheLife before) {
+    boolean mayHaveLostWritesOf(PageCacheIdentity before) {
         // Only the words that both have are compared: earlier versions name no log file.
         boolean sameMount =
                 mount.isEmpty()

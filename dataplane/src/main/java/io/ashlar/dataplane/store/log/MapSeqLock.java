@@ -8,13 +8,13 @@ import java.lang.invoke.VarHandle;
  * makes it odd, changes something, and makes it even again, which costs it two plain stores. Who
  * looked between two equal even values saw maps that nobody was changing.
  */
-final class MapStamp {
+final class MapSeqLock {
 
     private static final VarHandle VALUE;
 
     static {
         try {
-            VALUE = MethodHandles.lookup().findVarHandle(MapStamp.class, "value", long.class);
+            VALUE = MethodHandles.lookup().findVarHandle(MapSeqLock.class, "value", long.class);
         } catch (ReflectiveOperationException e) {
             throw new ExceptionInInitializerError(e);
         }
@@ -23,23 +23,23 @@ final class MapStamp {
     private long value;
 
     /** Before a change; on the device's thread, as all changes. */
-    void begin() {
+    void beginWrite() {
         VALUE.setOpaque(this, (long) VALUE.get(this) + 1);
         VarHandle.storeStoreFence();
     }
 
     /** After a change. */
-    void end() {
+    void endWrite() {
         VALUE.setRelease(this, (long) VALUE.get(this) + 1);
     }
 
     /** Begins to look; from any thread. */
-    long look() {
+    long beginRead() {
         return (long) VALUE.getAcquire(this);
     }
 
-    /** Whether all that was seen since {@link #look} returned this belongs together. */
-    boolean holds(long seen) {
+    /** Whether all that was seen since {@link #beginRead} returned this belongs together. */
+    boolean validate(long seen) {
         VarHandle.loadLoadFence();
         return (seen & 1) == 0 && (long) VALUE.getOpaque(this) == seen;
     }

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * Lists the blocks of a mirror that hold a change above a seq. Changes that are appended meanwhile
  * may be among them or not: who asks sends them on anyway.
  */
-final class ChangedWalk implements LongWork.Job {
+final class ChangedBlocksScan implements IncrementalJobs.Job {
 
     private final MirrorState mirror;
     private final long after;
@@ -19,7 +19,7 @@ final class ChangedWalk implements LongWork.Job {
     private final BlockSet changed = new BlockSet();
     private int next;
 
-    ChangedWalk(
+    ChangedBlocksScan(
             MirrorState mirror, long after, BooleanSupplier exists, Consumer<StoreAnswer> reply) {
         this.mirror = mirror;
         this.after = after;

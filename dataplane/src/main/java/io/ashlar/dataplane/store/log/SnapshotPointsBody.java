@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Snapshots of a mirror on disk: 24 bytes each, its id, the epoch and the seq of its place. */
-final class CutsBody {
+final class SnapshotPointsBody {
 
     static final int CUT_BYTES = 3 * Long.BYTES;
 
-    private CutsBody() {}
+    private SnapshotPointsBody() {}
 
     static void encode(List<Cut> cuts, ByteWriter to) {
         for (Cut cut : cuts) {

@@ -8,7 +8,7 @@ import java.util.ArrayDeque;
  * What goes through all pages of a large mirror's map: done a little at a time between requests, so
  * that nobody waits for it but who asked.
  */
-final class LongWork {
+final class IncrementalJobs {
 
     /** Pages that are looked at in a step; each may have to be read from the disk. */
     static final int PAGES = 128;

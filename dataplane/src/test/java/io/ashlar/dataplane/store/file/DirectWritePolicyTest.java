@@ -6,17 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-final class DirectPaceTest {
+final class DirectWritePolicyTest {
     private static final int MIB = 1 << 20;
 
-    private final DirectPace pace = new DirectPace();
+    private final DirectWritePolicy policy = new DirectWritePolicy();
 
     /** How many of so many writes of 1 MiB go past the cache. */
     private int direct(int writes, Duration each) {
         int direct = 0;
         for (int i = 0; i < writes; i++) {
-            if (pace.admits(MIB)) {
-                pace.took(each.toNanos(), MIB);
+            if (policy.admits(MIB)) {
+                policy.recordWrite(each.toNanos(), MIB);
                 direct++;
             }
         }
@@ -37,16 +37,16 @@ final class DirectPaceTest {
     }
 
     @Test
-    void aSlowDiskIsLeftToTheKernelUntilItIsFastAgain() {
+    void aSlowDiskUsesThePageCacheUntilItIsFastAgain() {
         int direct = direct(100_000, Duration.ofMillis(10));
         assertTrue(direct > 0 && direct < 200, direct + " of 100,000");
-        direct((int) (DirectPace.LONGEST_PAUSE_BYTES / MIB), Duration.ofMillis(1));
+        direct((int) (DirectWritePolicy.LONGEST_PAUSE_BYTES / MIB), Duration.ofMillis(1));
         assertEquals(1000, direct(1000, Duration.ofMillis(1)));
     }
 
     @Test
     void aDiskThatKeepsUpBetweenItsStallsIsTriedAgainSoon() {
-        int pause = (int) (DirectPace.PAUSE_BYTES / MIB);
+        int pause = (int) (DirectWritePolicy.PAUSE_BYTES / MIB);
         for (int i = 0; i < 10; i++) {
             assertEquals(1, direct(1, Duration.ofSeconds(1)));
             assertEquals(1000, direct(pause + 1000, Duration.ofMillis(1)));

@@ -4,7 +4,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import java.io.IOException;
 
 /** Work of the device that may take long and is done beside its own thread. */
-interface Errand {
+interface IoTask {
 
     /** Does it, on whatever thread. */
     void run() throws IOException;
@@ -16,7 +16,7 @@ interface Errand {
     void failed(StoreAnswer.Failed answer);
 
     /** Whether it only reads: if there is no memory for that, nothing is wrong with the device. */
-    default boolean changesNothing() {
+    default boolean isReadOnly() {
         return false;
     }
 

@@ -11,10 +11,10 @@ import java.util.List;
  * can be loaded again. Those that differ from what is stored cannot: half of the bound is theirs
  * before a checkpoint is due, and all of it before changes wait for one.
  */
-final class PageCache implements AutoCloseable {
+final class MapPageCache implements AutoCloseable {
 
     /** Pages looked at to let go of one. */
-    private static final int LOOKS = 4;
+    private static final int SCANS_PER_EVICTION = 4;
 
     private final ArrayDeque<MapPage> loaded = new ArrayDeque<>();
     private final int limit;
@@ -29,7 +29,7 @@ final class PageCache implements AutoCloseable {
     private int indexDirty;
     private long fetches;
 
-    PageCache(int limit) {
+    MapPageCache(int limit) {
         this.limit = limit;
     }
 
@@ -49,7 +49,7 @@ final class PageCache implements AutoCloseable {
     void release(MapPage page) {
         dirty -= page.dirty() ? 1 : 0;
         page.dirty(false);
-        slab.give(page.words());
+        slab.release(page.words());
     }
 
     /** Memory for a part of an index, zeros. */
@@ -59,7 +59,7 @@ final class PageCache implements AutoCloseable {
 
     /** Nobody looks at it any more. */
     void releaseIndex(MemorySegment entries) {
-        index.give(entries);
+        index.release(entries);
     }
 
     /** So many parts of an index more, or less, differ from what is stored. */
@@ -105,12 +105,12 @@ final class PageCache implements AutoCloseable {
     }
 
     /** How many parts of indexes it stores at most: each page may change another. */
-    int mostParts() {
+    int maxDirtyParts() {
         return dirty + indexDirty;
     }
 
     /** Whether so many pages differ from what is stored that a checkpoint is due. */
-    boolean crowded() {
+    boolean needsCheckpoint() {
         return dirty > limit / 2;
     }
 
@@ -121,7 +121,9 @@ final class PageCache implements AutoCloseable {
 
     /** Lets go of what is too much. Everything stored must be in the file by now. */
     void trim() {
-        for (int n = LOOKS * (loaded.size() - limit); n > 0 && loaded.size() > limit; n--) {
+        for (int n = SCANS_PER_EVICTION * (loaded.size() - limit);
+                n > 0 && loaded.size() > limit;
+                n--) {
             MapPage oldest = loaded.remove();
             if (!oldest.map().evict(oldest)) {
                 loaded.add(oldest);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       making and its end count in its {@link PendingChanges} until they are answered, and then
  *       they are in the map and in the file. Reads may overtake each other, syncs and the rest.
  *   <li>What was seen of the map belongs together, though pages come, go and change meanwhile: the
- *       {@link MapStamp} is even and the same before and after.
+ *       {@link MapSeqLock} is even and the same before and after.
  *   <li>The bytes are in the file: {@link LogTail#maybeUnwritten} is asked after the map, and turns
  *       true before the map names a place and false after the write. That matters for what the
  *       cleaner moves and other mirrors append.
@@ -42,82 +42,83 @@ import org.jspecify.annotations.Nullable;
  * <p>All of it holds without the checksum, which is verified nevertheless (P10). A block that does
  * not match it, and one whose bytes are known to be lost, is for the device's thread to judge.
  */
-final class QuickReads implements AutoCloseable {
+final class FastPathReads implements AutoCloseable {
 
-    private static final int MOST_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
+    private static final int MAX_BLOCKS = CachedBytes.MOST / Blocks.SIZE;
 
     private final Device device;
     private final LogTail tail;
     private final BooleanSupplier failed;
     private final DiskReads disk;
-    private final Otherwise otherwise;
+    private final Fallback fallback;
     private final @Nullable CachedBytes cache;
     private volatile boolean closed;
 
     /** Takes reads that cannot be answered here. */
-    interface Otherwise {
+    interface Fallback {
         void read(MirrorId mirror, StoreRequest.Read request, Consumer<StoreAnswer> reply);
     }
 
-    QuickReads(
+    FastPathReads(
             Device device,
             LogTail tail,
             BooleanSupplier failed,
             DiskReads disk,
-            Otherwise otherwise) {
+            Fallback fallback) {
         this.device = device;
         this.tail = tail;
         this.failed = failed;
         this.disk = disk;
-        this.otherwise = otherwise;
+        this.fallback = fallback;
         this.cache = device.cached;
     }
 
     /** Takes a read, from any thread; false if it is for the device's thread. */
     boolean take(MirrorId id, StoreRequest.Read request, Consumer<StoreAnswer> reply) {
         PendingChanges pending = device.pendingByMirror.known(id);
-        if (cache == null || pending == null || request.range().count() > MOST_BLOCKS) {
+        if (cache == null || pending == null || request.range().count() > MAX_BLOCKS) {
             return false;
         }
-        Look look;
+        Lookup lookup;
         pending.enter();
         try {
-            look = closed ? null : look(pending, request.range());
-            if (look != null && !look.read.runCached(cache)) {
-                disk.add(new DiskRead(id, request, look, reply));
+            lookup = closed ? null : lookup(pending, request.range());
+            if (lookup != null && !lookup.read.runCached(cache)) {
+                disk.add(new DiskRead(id, request, lookup, reply));
                 return true;
             }
         } finally {
             pending.leave();
         }
-        if (look == null || !look.good()) {
+        if (lookup == null || !lookup.isValid()) {
             return false;
         }
-        reply.accept(look.answer()); // outside the lane: it may do anything, close the device even
+        reply.accept(
+                lookup.answer()); // outside the lane: it may do anything, close the device even
         return true;
     }
 
-    private @Nullable Look look(PendingChanges pending, BlockRange range) {
+    private @Nullable Lookup lookup(PendingChanges pending, BlockRange range) {
         if (failed.getAsBoolean() || !pending.settled(range)) {
             return null;
         }
         MirrorState mirror = pending.mirror();
-        if (mirror == null || !mirror.holds(range)) {
+        if (mirror == null || !mirror.contains(range)) {
             return null;
         }
-        BlockRead read = new BlockRead(device.legible, range.count());
+        BlockRead read = new BlockRead(device.readable, range.count());
         long[] generations = new long[range.count()];
-        long stamp = device.stamp.look();
+        long stamp = device.stamp.beginRead();
         for (int i = 0; i < range.count(); i++) {
             long block = range.first() + i;
-            Optional<MapPage> page = mirror.map.glimpse(block);
+            Optional<MapPage> page = mirror.map.peek(block);
             if (page.isEmpty()) {
                 return null;
             }
             read.add(i, page.get(), BlockMap.indexOf(block));
             generations[i] = device.segments.generationAt(read.locations()[i]);
         }
-        if (!read.whole() || !device.stamp.holds(stamp) || pending.mirror() != mirror) {
+        if (!read.allValid() || !device.stamp.validate(stamp) || pending.mirror() != mirror) {
             return null; // one that is dropped loses its blocks before anybody hears of it
         }
         for (long at : read.locations()) {
@@ -125,29 +126,29 @@ final class QuickReads implements AutoCloseable {
                 return null;
             }
         }
-        return new Look(read, generations);
+        return new Lookup(read, generations);
     }
 
     /** What the map said, and of which use of its segments. */
-    private final class Look {
+    private final class Lookup {
 
         private final BlockRead read;
         private final long[] generations;
 
-        Look(BlockRead read, long[] generations) {
+        Lookup(BlockRead read, long[] generations) {
             this.read = read;
             this.generations = generations;
         }
 
         /** Whether the bytes that were read since are the right ones. */
-        boolean good() {
+        boolean isValid() {
             VarHandle.loadLoadFence();
             for (int i = 0; i < generations.length; i++) {
                 if (device.segments.generationAt(read.locations()[i]) != generations[i]) {
                     return false;
                 }
             }
-            return read.whole();
+            return read.allValid();
         }
 
         StoreAnswer answer() {
@@ -160,28 +161,32 @@ final class QuickReads implements AutoCloseable {
 
         private final MirrorId id;
         private final StoreRequest.Read request;
-        private final Look look;
+        private final Lookup lookup;
         private final Consumer<StoreAnswer> reply;
-        private boolean legible = true;
+        private boolean readable = true;
 
-        DiskRead(MirrorId id, StoreRequest.Read request, Look look, Consumer<StoreAnswer> reply) {
+        DiskRead(
+                MirrorId id,
+                StoreRequest.Read request,
+                Lookup lookup,
+                Consumer<StoreAnswer> reply) {
             this.id = id;
             this.request = request;
-            this.look = look;
+            this.lookup = lookup;
             this.reply = reply;
         }
 
         @Override
         public boolean begin() {
-            return cache != null && look.read.fetch(cache);
+            return cache != null && lookup.read.fetch(cache);
         }
 
         @Override
         public void finish() {
-            legible = false;
+            readable = false;
             try {
-                look.read.run();
-                legible = true;
+                lookup.read.run();
+                readable = true;
             } catch (IOException e) {
                 // the device's thread reads it again, and judges
             }
@@ -189,10 +194,10 @@ final class QuickReads implements AutoCloseable {
 
         @Override
         public void answer() {
-            if (legible && look.good()) {
-                reply.accept(look.answer());
+            if (readable && lookup.isValid()) {
+                reply.accept(lookup.answer());
             } else {
-                otherwise.read(id, request, reply);
+                fallback.read(id, request, reply);
             }
         }
     }

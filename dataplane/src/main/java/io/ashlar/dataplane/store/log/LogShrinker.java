@@ -6,13 +6,13 @@ import java.io.IOException;
  * Gives the file system back what the log has not needed for long, by cutting its end off. What is
  * set aside ahead of the log stays, so a file system that fills up meanwhile fails no write (P8).
  */
-final class Surplus {
+final class LogShrinker {
 
     /** Segments that are used again are faster than new ones: none is given up in haste. */
-    static final int PATIENCE_SECONDS = 120;
+    static final int DELAY_SECONDS = 120;
 
     /** Writes wait while the kernel drops what it has cached of them. */
-    private static final int SEGMENTS_A_SECOND = 2;
+    private static final int SEGMENTS_PER_SECOND = 2;
 
     /**
      * A second in which clients write more begins the patience anew: a busy device is left alone.
@@ -21,7 +21,7 @@ final class Surplus {
 
     private final Device device;
     private final LogTail tail;
-    private final Space space;
+    private final SpacePolicy space;
     private final SpaceReservation reservation;
     private final Durability durability;
     private final Compaction compaction;
@@ -37,10 +37,10 @@ final class Surplus {
     /** By clients, in this second. */
     private long written;
 
-    Surplus(
+    LogShrinker(
             Device device,
             LogTail tail,
-            Space space,
+            SpacePolicy space,
             SpaceReservation reservation,
             Durability durability,
             Compaction compaction) {
@@ -64,24 +64,25 @@ final class Surplus {
         Segments segments = device.segments;
         int length = (int) Math.ceilDiv(device.log.size(), segments.segmentBytes());
         int front = space.front();
-        if (length <= front + space.ahead()) {
+        if (length <= front + space.segmentsToPreallocate()) {
             seconds = 0;
             stuck = 0;
-        } else if (seconds < PATIENCE_SECONDS) {
+        } else if (seconds < DELAY_SECONDS) {
             seconds++;
         } else {
             int needed = Math.max(front, segments.usedUpTo());
             compact(front, needed - front);
-            int kept = Math.max(needed + space.ahead(), length - SEGMENTS_A_SECOND);
-            if (kept < length && tail.settled() && !durability.running()) {
-                cutTo(kept);
+            int kept =
+                    Math.max(needed + space.segmentsToPreallocate(), length - SEGMENTS_PER_SECOND);
+            if (kept < length && tail.hasDurableRecord() && !durability.running()) {
+                truncateTo(kept);
             }
         }
     }
 
     private void compact(int front, int behind) {
         stuck = compaction.running() ? behind : Math.min(stuck, behind);
-        if (!compaction.running() && (behind > stuck + front / 2 || !tail.settled())) {
+        if (!compaction.running() && (behind > stuck + front / 2 || !tail.hasDurableRecord())) {
             stuck = behind;
             compaction.begin();
         }
@@ -92,11 +93,11 @@ final class Surplus {
      * Crash order: 1. the mark allows the shorter log, durably; 2. the log is cut. No sync is under
      * way that would write the old length into the mark again.
      */
-    private void cutTo(int count) throws IOException {
+    private void truncateTo(int count) throws IOException {
         long bytes = device.segments.start(count);
         SyncedMark mark = SyncedMark.read(device.mark);
         new SyncedMark(mark.through(), Math.min(mark.logBytes(), bytes)).write(device.mark);
         device.mark.sync();
-        reservation.cutTo(count);
+        reservation.truncateTo(count);
     }
 }

@@ -11,24 +11,24 @@ import io.ashlar.dataplane.store.StoreRequest;
  * @param blocks that they write
  * @param others whether there is anything but such writes and syncs
  */
-record Load(int writes, long blocks, boolean syncs, boolean others) {
-    static final Load NONE = new Load(0, 0, false, false);
+record BatchLoad(int writes, long blocks, boolean syncs, boolean others) {
+    static final BatchLoad NONE = new BatchLoad(0, 0, false, false);
 
     /** More are better written beside the thread that receives the next ones. */
-    private static final int FEW_WRITES = 16;
+    private static final int MAX_WRITES = 16;
 
-    private static final int FEW_BLOCKS = 256;
+    private static final int MAX_BLOCKS = 256;
 
-    Load and(StoreRequest request) {
+    BatchLoad and(StoreRequest request) {
         if (request instanceof StoreRequest.Append(JournalRecord.Write write)
                 && write.change() instanceof Change.Data data) {
-            return new Load(writes + 1, blocks + data.range().count(), syncs, others);
+            return new BatchLoad(writes + 1, blocks + data.range().count(), syncs, others);
         }
         boolean sync = request instanceof StoreRequest.Sync;
-        return new Load(writes, blocks, syncs || sync, others || !sync);
+        return new BatchLoad(writes, blocks, syncs || sync, others || !sync);
     }
 
     boolean isLight() {
-        return writes <= FEW_WRITES && blocks <= FEW_BLOCKS && !others;
+        return writes <= MAX_WRITES && blocks <= MAX_BLOCKS && !others;
     }
 }

@@ -26,21 +26,21 @@ import org.jspecify.annotations.Nullable;
  * versions, and a layer has pages only where there are any. Nothing depends on which layer a
  * version is in.
  */
-final class Past {
+final class SnapshotVersions {
 
-    private static final Comparator<Cut> BY_PLACE = Comparator.comparing(Cut::at);
+    private static final Comparator<Cut> BY_POSITION = Comparator.comparing(Cut::at);
 
     /** For the number of a layer beside a seq in a word. */
     private static final int LAYER_BITS = 13;
 
     /** Who goes through all pages has the disk fetch so many before they are looked at. */
-    private static final int AHEAD = 16;
+    private static final int PREFETCH_PAGES = 16;
 
     /** Pages read in one step of that. */
-    private static final int MOST_FETCHES = 16;
+    private static final int MAX_FETCHES = 16;
 
     /** Pages checked in one step: skipping one that is dirty scans its blocks. */
-    private static final int MOST_CHECKED = 1024;
+    private static final int MAX_CHECKED = 1024;
 
     /** As the seq above which pages are visited. */
     private static final long EVERY_PAGE = -1;
@@ -54,13 +54,13 @@ final class Past {
     private List<Cut> cuts = List.of();
 
     /** The seqs of their places, in order. */
-    private long[] places = {};
+    private long[] snapshotSeqs = {};
 
     private long newest;
-    private int toCome;
+    private int reserved;
 
     /** The next page of the pass that gives up versions. */
-    private int tidied;
+    private int pruneCursor;
 
     /** That pass visits pages with a change above this seq. */
     private long passAfter = NO_PAGE;
@@ -68,7 +68,7 @@ final class Past {
     /** The same for the pass that follows it, for snapshots that were given up meanwhile. */
     private long nextPassAfter = NO_PAGE;
 
-    Past(Device device, BlockMap head) {
+    SnapshotVersions(Device device, BlockMap head) {
         this.device = device;
         this.head = head;
         maps.add(head);
@@ -84,28 +84,28 @@ final class Past {
     /**
      * Takes in a snapshot; an earlier try of the same is given up.
      *
-     * @param aside pages for which room is set aside, beside those that are to come anyway
+     * @param reservedPages pages for which room is set aside, beside those that are to come anyway
      */
-    void add(Cut cut, int aside) {
+    void add(Cut cut, int reservedPages) {
         List<Cut> more = new ArrayList<>(cuts);
         more.removeIf(other -> other.snapshot().equals(cut.snapshot()));
-        untidy(more);
+        schedulePrune(more);
         more.add(cut);
         cuts(more);
-        toCome(toCome + aside);
+        reserved(reserved + reservedPages);
     }
 
     /** Has these snapshots from now on, and no other. */
-    void only(List<Cut> kept, int aside) {
-        untidy(kept);
+    void retainOnly(List<Cut> kept, int reservedPages) {
+        schedulePrune(kept);
         cuts(kept);
-        toCome(kept.isEmpty() ? 0 : toCome + aside);
+        reserved(kept.isEmpty() ? 0 : reserved + reservedPages);
     }
 
     private void cuts(List<Cut> now) {
-        cuts = now.stream().sorted(BY_PLACE).toList();
-        places = cuts.stream().mapToLong(cut -> cut.at().seq()).sorted().toArray();
-        newest = places.length == 0 ? 0 : places[places.length - 1];
+        cuts = now.stream().sorted(BY_POSITION).toList();
+        snapshotSeqs = cuts.stream().mapToLong(cut -> cut.at().seq()).sorted().toArray();
+        newest = snapshotSeqs.length == 0 ? 0 : snapshotSeqs[snapshotSeqs.length - 1];
     }
 
     /** Those that are left if all but {@code keep} are given up that are known. */
@@ -139,7 +139,7 @@ final class Past {
             BlockMap layer = layerFor(block);
             int before = layer.used();
             layer.put(block, page.kind(index), seq, page.at(index), page.checksum(index));
-            toCome(Math.max(0, toCome + before - layer.used()));
+            reserved(Math.max(0, reserved + before - layer.used()));
         }
     }
 
@@ -174,7 +174,7 @@ final class Past {
     }
 
     private static boolean isFree(@Nullable MapPage page, int index) {
-        return page != null && !page.knows(index);
+        return page != null && !page.hasEntry(index);
     }
 
     /**
@@ -191,12 +191,12 @@ final class Past {
         }
         for (int i = 1; i <= count; i++) {
             int next = (last + i) % count;
-            if (layers.get(next).lacks(number)) {
+            if (layers.get(next).isAbsent(number)) {
                 return next;
             }
         }
         for (int next = 0; next < count; next++) {
-            if (!layers.get(next).page(number).knows(index)) {
+            if (!layers.get(next).page(number).hasEntry(index)) {
                 return next;
             }
         }
@@ -221,7 +221,7 @@ final class Past {
     void forget(long block) {
         int index = BlockMap.indexOf(block);
         for (BlockMap layer : layers) {
-            if (layer.pageOf(block).knows(index)) {
+            if (layer.pageOf(block).hasEntry(index)) {
                 layer.put(block, BlockEntry.HOLE, 0, 0, 0);
             }
         }
@@ -267,7 +267,7 @@ final class Past {
             if (page.unsure(index)) {
                 return Optional.empty();
             }
-            kinds[i] = page.seq(index) == 0 ? PageImage.ABSENT : page.told(index);
+            kinds[i] = page.seq(index) == 0 ? PageImage.ABSENT : page.reportedKind(index);
         }
         return Optional.of(kinds);
     }
@@ -292,7 +292,7 @@ final class Past {
     List<MapPage> needed(List<MapPage> old, int number, int index) {
         List<MapPage> needed = new ArrayList<>();
         List<MapPage> unsure = new ArrayList<>();
-        eachOld(
+        forEachOldVersion(
                 old,
                 head.page(number).seq(index),
                 index,
@@ -317,11 +317,11 @@ final class Past {
      *
      * @param now seq of what the block holds
      */
-    private void eachOld(List<MapPage> old, long now, int index, Visitor visitor) {
+    private void forEachOldVersion(List<MapPage> old, long now, int index, Visitor visitor) {
         long[] bySeq = new long[old.size()];
         int n = 0;
         for (int i = 0; i < old.size(); i++) {
-            if (old.get(i).knows(index)) {
+            if (old.get(i).hasEntry(index)) {
                 bySeq[n++] = old.get(i).seq(index) << LAYER_BITS | i;
             }
         }
@@ -338,13 +338,13 @@ final class Past {
 
     /** Whether a snapshot lies where a version counted. */
     private boolean isNeeded(long from, long until) {
-        int found = Arrays.binarySearch(places, from);
+        int found = Arrays.binarySearch(snapshotSeqs, from);
         int next = found < 0 ? ~found : found;
-        return next < places.length && places[next] < until;
+        return next < snapshotSeqs.length && snapshotSeqs[next] < until;
     }
 
     /** The page that names a place as that of a block with bytes; null if none does any more. */
-    @Nullable MapPage named(long block, long at) {
+    @Nullable MapPage pagePointingTo(long block, long at) {
         int index = BlockMap.indexOf(block);
         for (BlockMap map : maps) {
             MapPage page = map.pageOf(block);
@@ -389,9 +389,9 @@ final class Past {
     }
 
     /** A page of old versions will be needed. */
-    void expect(int page) {
+    void prefetch(int page) {
         for (BlockMap layer : layers) {
-            layer.expect(page);
+            layer.prefetch(page);
         }
     }
 
@@ -401,38 +401,39 @@ final class Past {
 
     /** The mirror is dropped, and what its maps hold is given up with them. */
     void end() {
-        toCome(0);
-        device.untidy.remove(this);
+        reserved(0);
+        device.needingPrune.remove(this);
     }
 
     /** Pages that a snapshot as of now may cost, beside those that are to come anyway. */
     int cost() {
-        return Math.max(0, head.used() - toCome);
+        return Math.max(0, head.used() - reserved);
     }
 
     /** A copy brought pages that the mirror did not have: old versions may take as many. */
     void copied(int pages) {
         if (!cuts.isEmpty()) {
-            toCome(toCome + pages);
+            reserved(reserved + pages);
         }
     }
 
     /** Pages that old versions may yet take, so that trims find room on a full device. */
-    private void toCome(int pages) {
-        device.segments.countPagesToCome(pages - toCome);
-        toCome = pages;
+    private void reserved(int pages) {
+        device.segments.countReservedPages(pages - reserved);
+        reserved = pages;
     }
 
-    MapRoot.PastImage image() {
-        return new MapRoot.PastImage(cuts, device.untidy.contains(this), toCome, List.of());
+    MapRoot.SnapshotsImage image() {
+        return new MapRoot.SnapshotsImage(
+                cuts, device.needingPrune.contains(this), reserved, List.of());
     }
 
-    void restore(MapRoot.PastImage image) {
+    void restore(MapRoot.SnapshotsImage image) {
         cuts(image.cuts());
-        if (image.untidy()) {
-            untidy(EVERY_PAGE); // the root does not say which snapshots were given up
+        if (image.needsPrune()) {
+            schedulePrune(EVERY_PAGE); // the root does not say which snapshots were given up
         }
-        toCome(image.toCome());
+        reserved(image.reservedPages());
         for (List<MapRoot.IndexPart> index : image.layers()) {
             addLayer().restore(index);
         }
@@ -446,23 +447,23 @@ final class Past {
      * oldest cut nearly every layer page has one; then all are visited, which also frees those that
      * a resync emptied. Skipping a page can only delay freeing space, never lose a version.
      */
-    private void untidy(List<Cut> kept) {
+    private void schedulePrune(List<Cut> kept) {
         Set<Cut> staying = new HashSet<>(kept);
         cuts.stream()
                 .filter(cut -> !staying.contains(cut))
                 .mapToLong(cut -> cut.at().seq())
                 .min()
-                .ifPresent(seq -> untidy(seq == places[0] ? EVERY_PAGE : seq));
+                .ifPresent(seq -> schedulePrune(seq == snapshotSeqs[0] ? EVERY_PAGE : seq));
     }
 
     /** A pass that has begun is not restarted: with frequent deletions it would never end. */
-    private void untidy(long after) {
-        if (tidied == 0) {
+    private void schedulePrune(long after) {
+        if (pruneCursor == 0) {
             passAfter = Math.min(passAfter, after);
         } else {
             nextPassAfter = Math.min(nextPassAfter, after);
         }
-        device.untidy.add(this);
+        device.needingPrune.add(this);
     }
 
     /**
@@ -470,28 +471,28 @@ final class Past {
      * end of a pass. Another one waits for the device's other mirrors. Not while a checkpoint
      * stores maps: what the log says nothing of must be in them or not as a whole.
      */
-    boolean tidy(int count) {
+    boolean prune(int count) {
         int left = count;
-        long fetches = device.cache.fetches() + MOST_FETCHES;
-        int end = Math.min(head.pages(), tidied + MOST_CHECKED);
-        while (tidied < end && left > 0 && device.cache.fetches() < fetches) {
-            expectBoth(tidied + AHEAD);
-            left -= isInPass(tidied) && tidyPage(tidied) ? 1 : 0;
-            tidied++;
+        long fetches = device.cache.fetches() + MAX_FETCHES;
+        int end = Math.min(head.pages(), pruneCursor + MAX_CHECKED);
+        while (pruneCursor < end && left > 0 && device.cache.fetches() < fetches) {
+            prefetchForPrune(pruneCursor + PREFETCH_PAGES);
+            left -= isInPass(pruneCursor) && prunePage(pruneCursor) ? 1 : 0;
+            pruneCursor++;
         }
-        if (tidied < head.pages()) {
+        if (pruneCursor < head.pages()) {
             return false;
         }
         while (hasLayers() && layers.getLast().used() == 0) {
             maps.removeLast();
             layers.removeLast().index().clear();
         }
-        tidied = 0;
+        pruneCursor = 0;
         passAfter = nextPassAfter;
         nextPassAfter = NO_PAGE;
-        device.untidy.remove(this);
+        device.needingPrune.remove(this);
         if (passAfter != NO_PAGE) {
-            device.untidy.add(this);
+            device.needingPrune.add(this);
         }
         return true;
     }
@@ -500,20 +501,20 @@ final class Past {
         return passAfter == EVERY_PAGE || head.holdsChange(number, passAfter);
     }
 
-    private void expectBoth(int number) {
+    private void prefetchForPrune(int number) {
         if (number >= head.pages() || !isInPass(number)) {
             return;
         }
         for (BlockMap layer : layers) {
             if (layer.index().get(number) != null) {
-                layer.expect(number);
-                head.expect(number);
+                layer.prefetch(number);
+                head.prefetch(number);
             }
         }
     }
 
     /** Whether there was anything to look at. */
-    private boolean tidyPage(int number) {
+    private boolean prunePage(int number) {
         List<MapPage> old = old(number);
         if (old.isEmpty()) {
             return false;
@@ -522,7 +523,7 @@ final class Past {
         Set<MapPage> used = new HashSet<>();
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             int index = i;
-            eachOld(
+            forEachOldVersion(
                     old,
                     now.seq(i),
                     i,

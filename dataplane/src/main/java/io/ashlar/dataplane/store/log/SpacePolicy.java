@@ -13,15 +13,15 @@ import io.ashlar.dataplane.store.file.DeviceFile;
  * harm to its volume, and while it was on its way other volumes' changes and the maps of all of
  * them took of the same room: the margin is theirs. Copies to a returning mirror stay out of it.
  */
-final class Space {
+final class SpacePolicy {
 
-    private static final int CLEANERS_SEGMENTS = 3;
+    private static final int CLEANER_SEGMENTS = 3;
 
     /** Of those, what trims, zeros and repairs leave alone, too. */
-    private static final int CLEANERS_ALONE = 2;
+    private static final int CLEANER_ONLY_SEGMENTS = 2;
 
     /** The margin is this part of the capacity, but for very large devices. */
-    private static final int MARGIN_PART = 32;
+    private static final int MARGIN_DIVISOR = 32;
 
     /** Enough for 256 volumes with the longest change on its way, each counted twice. */
     private static final long LARGEST_MARGIN = 512L << 20;
@@ -32,7 +32,7 @@ final class Space {
     /** What a part of an index costs beside what it says of its pages. */
     private static final long PART_COST = 128;
 
-    private static final long MOST_OF_A_PART = (long) MapIndex.PAGES * MapIndex.STORED_BYTES;
+    private static final long MAX_PART_BYTES = (long) MapIndex.PAGES * MapIndex.STORED_BYTES;
 
     /** The part of a segment that may stay unused, because the next record is longer. */
     private static final double WASTE = 0.15;
@@ -43,19 +43,19 @@ final class Space {
 
     private final Segments segments;
     private final LogTail tail;
-    private final PageCache maps;
+    private final MapPageCache maps;
     private final int reserve;
     private final long margin;
     private long keptWhenStuck = NOT_STUCK;
     private boolean hasHeadroom = true;
 
-    Space(Segments segments, LogTail tail, PageCache maps) {
+    SpacePolicy(Segments segments, LogTail tail, MapPageCache maps) {
         this.segments = segments;
         this.tail = tail;
         this.maps = maps;
-        this.reserve = CLEANERS_SEGMENTS + Math.max(1, segments.count() / 64);
+        this.reserve = CLEANER_SEGMENTS + Math.max(1, segments.count() / 64);
         long capacity = (long) segments.count() * segments.segmentBytes();
-        this.margin = Math.min(capacity / MARGIN_PART, LARGEST_MARGIN);
+        this.margin = Math.min(capacity / MARGIN_DIVISOR, LARGEST_MARGIN);
     }
 
     /**
@@ -63,15 +63,15 @@ final class Space {
      * checkpoint stores and what is held back.
      */
     boolean fits(RecordType type, long paddedBytes) {
-        long rest = paddedBytes <= tail.left() ? tail.left() : 0;
-        long behind = bytesOf(segments.free()) + rest - paddedBytes - owedBytes();
+        long remaining = paddedBytes <= tail.remainingBytes() ? tail.remainingBytes() : 0;
+        long behind = bytesOf(segments.free()) + remaining - paddedBytes - checkpointBytes();
         return behind >= bytesOf(heldBack(type));
     }
 
     private int heldBack(RecordType type) {
         return switch (type) {
             case WRITE, COPY -> reserve - 1; // the last one was free when it was begun
-            case ZERO, RESYNC, REPAIR, CUT, KEEP -> CLEANERS_ALONE;
+            case ZERO, RESYNC, REPAIR, CUT, KEEP -> CLEANER_ONLY_SEGMENTS;
             case RELOCATE, TAIL, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> 0;
         };
     }
@@ -81,10 +81,10 @@ final class Space {
     }
 
     /** What storing all pages that differ from what is stored will take. */
-    private long owedBytes() {
-        long parts = maps.mostParts();
+    private long checkpointBytes() {
+        long parts = maps.maxDirtyParts();
         long all = parts * PART_COST + segments.mapPages() * MapIndex.STORED_BYTES;
-        return maps.dirty() * BLOCK_COST + Math.min(all, parts * (PART_COST + MOST_OF_A_PART));
+        return maps.dirty() * BLOCK_COST + Math.min(all, parts * (PART_COST + MAX_PART_BYTES));
     }
 
     /**
@@ -92,8 +92,8 @@ final class Space {
      * what the next checkpoint stores, and what changes take that were on their way when it ran
      * out.
      */
-    int ahead() {
-        return reserve + 1 + (int) ((margin + owedBytes()) / segments.segmentBytes() + 1);
+    int segmentsToPreallocate() {
+        return reserve + 1 + (int) ((margin + checkpointBytes()) / segments.segmentBytes() + 1);
     }
 
     /**
@@ -101,7 +101,7 @@ final class Space {
      * for the changes in flight and the cleaner, and is full while any of that is missing.
      */
     void keepHeadroom(DeviceFile log) {
-        long bytes = margin + bytesOf(CLEANERS_SEGMENTS + 1);
+        long bytes = margin + bytesOf(CLEANER_SEGMENTS + 1);
         hasHeadroom = log.keepHeadroom(Math.min(bytes, LARGEST_HEADROOM));
     }
 
@@ -109,12 +109,13 @@ final class Space {
      * Whether what is live leaves room for a record. Where the file system ran out, those that come
      * were admitted before.
      *
-     * @param grows bytes of the blocks that will be live by it and were not before
+     * @param liveBytesAdded bytes of the blocks that will be live by it and were not before
      */
-    boolean hasRoom(RecordType type, long grows) {
+    boolean admits(RecordType type, long liveBytesAdded) {
         return switch (type) {
-            case WRITE -> segments.count() < segments.planned() || admittedBytes() >= grows;
-            case COPY -> hasHeadroom && (grows == 0 || roomBytes() >= grows);
+            case WRITE ->
+                    segments.count() < segments.planned() || admittedBytes() >= liveBytesAdded;
+            case COPY -> hasHeadroom && (liveBytesAdded == 0 || availableBytes() >= liveBytesAdded);
             case ZERO, RESYNC, REPAIR, CUT, KEEP -> true;
             case RELOCATE, TAIL, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> true;
         };
@@ -133,7 +134,7 @@ final class Space {
      * holds was given back, there is no room, whatever the counts say. Else each volume would learn
      * of it by a refusal of its own.
      */
-    void foundNone() {
+    void markStuck() {
         keptWhenStuck = segments.keptBlocks();
     }
 
@@ -148,7 +149,7 @@ final class Space {
     /** How many segments hold what is live with ease: each half full, and a few to clean into. */
     int front() {
         long loose = 2 * segments.keptBlocks() * BLOCK_COST / tail.maxRecordBytes();
-        return (int) Math.min(segments.planned(), loose + CLEANERS_SEGMENTS + 1);
+        return (int) Math.min(segments.planned(), loose + CLEANER_SEGMENTS + 1);
     }
 
     /** Whether cleaning is due. */
@@ -167,14 +168,14 @@ final class Space {
      * a map, and has the pages of maps stored anew that fill the rest; all this must find space
      * before the segment is free.
      */
-    double mayEmpty() {
-        double spare = bytesOf(segments.free()) + tail.left() - owedBytes();
+    double maxVictimUtilization() {
+        double spare = bytesOf(segments.free()) + tail.remainingBytes() - checkpointBytes();
         return spare / segments.segmentBytes() - 1 - WASTE;
     }
 
     /** Whether so many pages wait to be stored that they take much of what is free. */
-    boolean isCrowded() {
-        return owedBytes() * 2 > bytesOf(Math.max(1, segments.free() - 1));
+    boolean needsCheckpoint() {
+        return checkpointBytes() * 2 > bytesOf(Math.max(1, segments.free() - 1));
     }
 
     /** How many segments are emptied before a checkpoint frees them together. */
@@ -183,19 +184,19 @@ final class Space {
     }
 
     /** Bytes of blocks that mirrors may still be given before the device is full. */
-    long roomBytes() {
+    long availableBytes() {
         return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes() - margin);
     }
 
     /** For how many pages of old versions room can be set aside, the margin left alone. */
-    long roomPages() {
-        return Segments.pagesOf(roomBytes() >> Blocks.SHIFT);
+    long availablePages() {
+        return Segments.pagesOf(availableBytes() >> Blocks.SHIFT);
     }
 
     /** Bytes of blocks for which there is room, the margin included; negative if overdrawn. */
     private long admittedBytes() {
         long usable = (long) (segments.count() - reserve) * tail.maxRecordBytes() / 16 * 13;
-        long room = usable - segments.keptBlocks() * BLOCK_COST;
-        return room / BLOCK_COST * Blocks.SIZE;
+        long available = usable - segments.keptBlocks() * BLOCK_COST;
+        return available / BLOCK_COST * Blocks.SIZE;
     }
 }

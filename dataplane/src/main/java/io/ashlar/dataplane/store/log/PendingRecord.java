@@ -16,23 +16,23 @@ import java.util.List;
  * @param payload whole blocks, shared with whoever sent them
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Draft(LogRecord record, byte[] payload) {
+record PendingRecord(LogRecord record, byte[] payload) {
 
     private static final byte[] NO_PAYLOAD = {};
 
     /**
      * Of what a journal takes.
      *
-     * @param aside pages for which room is set aside because it brings snapshots
+     * @param reservedPages pages for which room is set aside because it brings snapshots
      */
-    static Draft of(MirrorState mirror, JournalRecord record, int aside) {
+    static PendingRecord of(MirrorState mirror, JournalRecord record, int reservedPages) {
         Owner owner = mirror.row.owner();
         return switch (record) {
-            case JournalRecord.Write w -> write(owner, w, aside);
-            case JournalRecord.ResyncStart start -> resync(mirror, start, aside);
+            case JournalRecord.Write w -> write(owner, w, reservedPages);
+            case JournalRecord.ResyncStart start -> resync(mirror, start, reservedPages);
             case JournalRecord.CopyPage(PageImage image) -> copy(owner, image);
             case JournalRecord.Repair(long block, long seq, var payload) ->
-                    new Draft(
+                    new PendingRecord(
                             new LogRecord(
                                     RecordType.REPAIR,
                                     false,
@@ -47,16 +47,16 @@ record Draft(LogRecord record, byte[] payload) {
     }
 
     /** The snapshots that a mirror keeps from now on. */
-    static Draft keep(Owner owner, List<Cut> cuts) {
-        ByteWriter body = new ByteWriter(cuts.size() * CutsBody.CUT_BYTES);
-        CutsBody.encode(cuts, body);
-        return new Draft(
+    static PendingRecord keep(Owner owner, List<Cut> cuts) {
+        ByteWriter body = new ByteWriter(cuts.size() * SnapshotPointsBody.CUT_BYTES);
+        SnapshotPointsBody.encode(cuts, body);
+        return new PendingRecord(
                 record(owner, RecordType.KEEP, Position.START, cuts.size(), 0, body.toBytes()),
                 NO_PAYLOAD);
     }
 
     /** Whether only a device of version {@link DeviceTable#SNAPSHOTS} may hold it. */
-    boolean isOfSnapshots() {
+    boolean needsSnapshotFormat() {
         return switch (record.type()) {
             case CUT, KEEP -> true;
             case RESYNC -> record.blocks() > 0;
@@ -66,33 +66,39 @@ record Draft(LogRecord record, byte[] payload) {
     }
 
     private static LogRecord record(
-            Owner owner, RecordType type, Position position, int count, int aside, byte[] body) {
-        return new LogRecord(type, false, owner, position, 0, count, 0, aside, body);
+            Owner owner,
+            RecordType type,
+            Position position,
+            int count,
+            int reservedPages,
+            byte[] body) {
+        return new LogRecord(type, false, owner, position, 0, count, 0, reservedPages, body);
     }
 
     /** Says nothing of snapshots where there are none and are to be none. */
-    private static Draft resync(MirrorState mirror, JournalRecord.ResyncStart start, int aside) {
+    private static PendingRecord resync(
+            MirrorState mirror, JournalRecord.ResyncStart start, int reservedPages) {
         byte[] stale = StaleBody.encode(start.stale());
-        List<Cut> cuts = start.cutsFor(mirror.last, mirror.past.cuts());
-        boolean silent = cuts.isEmpty() && mirror.past.cuts().isEmpty();
-        ByteWriter body = new ByteWriter(stale.length + cuts.size() * CutsBody.CUT_BYTES);
+        List<Cut> cuts = start.cutsFor(mirror.last, mirror.versions.cuts());
+        boolean omitSnapshots = cuts.isEmpty() && mirror.versions.cuts().isEmpty();
+        ByteWriter body = new ByteWriter(stale.length + cuts.size() * SnapshotPointsBody.CUT_BYTES);
         body.put(ByteBuffer.wrap(stale));
-        CutsBody.encode(cuts, body);
-        return new Draft(
+        SnapshotPointsBody.encode(cuts, body);
+        return new PendingRecord(
                 record(
                         mirror.row.owner(),
                         RecordType.RESYNC,
                         start.start(),
-                        silent ? 0 : cuts.size() + 1,
-                        aside,
+                        omitSnapshots ? 0 : cuts.size() + 1,
+                        reservedPages,
                         body.toBytes()),
                 NO_PAYLOAD);
     }
 
-    private static Draft write(Owner owner, JournalRecord.Write write, int aside) {
+    private static PendingRecord write(Owner owner, JournalRecord.Write write, int reservedPages) {
         return switch (write.change()) {
             case Change.Snapshot(SnapshotId snapshot) ->
-                    new Draft(
+                    new PendingRecord(
                             new LogRecord(
                                     RecordType.CUT,
                                     false,
@@ -101,11 +107,11 @@ record Draft(LogRecord record, byte[] payload) {
                                     snapshot.value(),
                                     0,
                                     write.floor(),
-                                    aside,
+                                    reservedPages,
                                     LogRecord.NO_BODY),
                             NO_PAYLOAD);
             case Change.Data(var range, var payload) ->
-                    new Draft(
+                    new PendingRecord(
                             new LogRecord(
                                     RecordType.WRITE,
                                     false,
@@ -117,7 +123,7 @@ record Draft(LogRecord record, byte[] payload) {
                                     LogRecord.checksumBody(payload.checksums())),
                             payload.bytes());
             case Change.Zero(var range, boolean trim) ->
-                    new Draft(
+                    new PendingRecord(
                             new LogRecord(
                                     RecordType.ZERO,
                                     trim,
@@ -131,7 +137,7 @@ record Draft(LogRecord record, byte[] payload) {
         };
     }
 
-    private static Draft copy(Owner owner, PageImage image) {
+    private static PendingRecord copy(Owner owner, PageImage image) {
         int count = image.indexes().length;
         ByteBuffer body =
                 ByteBuffer.allocate(count * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -147,7 +153,7 @@ record Draft(LogRecord record, byte[] payload) {
             byte stored = kind >= PageImage.LOST ? BlockEntry.LOST : kind;
             new BlockEntry(image.indexes()[i], stored, checksum, image.seqs()[i]).write(body);
         }
-        return new Draft(
+        return new PendingRecord(
                 new LogRecord(
                         RecordType.COPY,
                         false,

@@ -11,7 +11,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.concurrent.CompletableFuture;
 
 /** Asks a device and waits for the answer. */
-record Asker(DeviceStore store) {
+record BlockingClient(DeviceStore store) {
 
     StoreAnswer ask(MirrorId mirror, StoreRequest request) {
         CompletableFuture<StoreAnswer> answer = new CompletableFuture<>();

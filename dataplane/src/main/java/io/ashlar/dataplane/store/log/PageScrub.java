@@ -18,9 +18,9 @@ import org.slf4j.LoggerFactory;
  * block: it is logged, and who reads it asks another mirror. Made and ended on the device's thread,
  * after all that was appended is in the file.
  */
-final class Verification implements Errand {
+final class PageScrub implements IoTask {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Verification.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PageScrub.class);
 
     private final Device device;
     private final MirrorState mirror;
@@ -38,9 +38,9 @@ final class Verification implements Errand {
         private final BlockRead read = new BlockRead(disk, Blocks.PER_PAGE);
         private final @Nullable StoredPage whole;
         private final MapRoot.@Nullable IndexPart part;
-        private final long[] places;
-        private boolean pageWhole = true;
-        private boolean partWhole = true;
+        private final long[] offsets;
+        private boolean pageIntact = true;
+        private boolean partIntact = true;
 
         Stored(BlockMap map) {
             this.map = map;
@@ -51,46 +51,46 @@ final class Verification implements Errand {
             this.whole = map.index().get(page);
             // The first page of each part stands for it.
             this.part = page % MapIndex.PAGES == 0 ? part() : null;
-            this.places =
+            this.offsets =
                     new long[] {
                         whole == null ? 0 : whole.at(),
                         whole == null ? 0 : whole.changesAt(),
                         part == null ? 0 : part.at()
                     };
             device.segments.pin(read.locations());
-            device.segments.pin(places);
+            device.segments.pin(offsets);
         }
 
         private MapRoot.@Nullable IndexPart part() {
             return map.index().part(page / MapIndex.PAGES);
         }
 
-        boolean reads() {
+        boolean needsIo() {
             return whole != null || part != null || read.dataBytes() > 0;
         }
 
         void run() throws IOException {
             read.run();
-            read.forgetBytes(); // a page may have hundreds of layers
-            pageWhole = whole == null || whole.isWhole(disk);
-            partWhole = part == null || MapIndex.isWhole(disk, part);
+            read.releaseBytes(); // a page may have hundreds of layers
+            pageIntact = whole == null || whole.isIntact(disk);
+            partIntact = part == null || MapIndex.isIntact(disk, part);
         }
 
         void release() {
             device.segments.unpin(read.locations());
-            device.segments.unpin(places);
+            device.segments.unpin(offsets);
         }
 
-        void mend() {
-            if (!pageWhole && Objects.equals(whole, map.index().get(page))) {
+        void repair() {
+            if (!pageIntact && Objects.equals(whole, map.index().get(page))) {
                 warn("page", page);
-                map.storeAnew(page);
+                map.markForRewrite(page);
             }
-            if (!partWhole && Objects.equals(part, part())) {
+            if (!partIntact && Objects.equals(part, part())) {
                 warn("part of the index", page / MapIndex.PAGES);
                 map.index().touch(page / MapIndex.PAGES);
             }
-            if (map.layer() > 0 && !read.whole()) {
+            if (map.layer() > 0 && !read.allValid()) {
                 LOG.warn(
                         "device {}: {} blocks in page {} of mirror {} that only snapshots need are"
                                 + " damaged: other mirrors are asked for them",
@@ -102,18 +102,18 @@ final class Verification implements Errand {
         }
     }
 
-    Verification(Device device, MirrorState mirror, int page, Consumer<StoreAnswer> reply) {
+    PageScrub(Device device, MirrorState mirror, int page, Consumer<StoreAnswer> reply) {
         this.device = device;
         this.mirror = mirror;
         this.page = page;
         this.reply = reply;
         this.disk = device.log.onDisk().legible();
-        this.stored = mirror.past.maps().stream().map(Stored::new).toList();
+        this.stored = mirror.versions.maps().stream().map(Stored::new).toList();
     }
 
     /** Whether there is anything to read. */
-    boolean reads() {
-        return stored.stream().anyMatch(Stored::reads);
+    boolean needsIo() {
+        return stored.stream().anyMatch(Stored::needsIo);
     }
 
     @Override
@@ -126,7 +126,7 @@ final class Verification implements Errand {
     @Override
     public void done() {
         stored.forEach(Stored::release);
-        stored.forEach(Stored::mend);
+        stored.forEach(Stored::repair);
         long bytes = stored.stream().mapToLong(one -> one.read.dataBytes()).sum();
         reply.accept(
                 Reads.answer(
@@ -136,7 +136,7 @@ final class Verification implements Errand {
     }
 
     @Override
-    public boolean changesNothing() {
+    public boolean isReadOnly() {
         return true;
     }
 
