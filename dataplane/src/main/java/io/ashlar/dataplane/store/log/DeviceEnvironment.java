@@ -1,5 +1,6 @@
 package io.ashlar.dataplane.store.log;
 
+import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

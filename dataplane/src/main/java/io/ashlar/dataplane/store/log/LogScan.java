@@ -1,6 +1,12 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.LogPosition;
+import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.SegmentHeader;
+import io.ashlar.dataplane.store.log.format.SegmentReader;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -7,6 +7,25 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.store.file.DeviceFile;
 import io.ashlar.dataplane.store.file.DeviceFiles;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
+import io.ashlar.dataplane.store.log.format.LogFile;
+import io.ashlar.dataplane.store.log.format.LogPosition;
+import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import io.ashlar.dataplane.store.log.format.MirrorRow;
+import io.ashlar.dataplane.store.log.format.Owner;
+import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
+import io.ashlar.dataplane.store.log.format.QueuedMark;
+import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.format.SyncedMark;
+import io.ashlar.dataplane.store.log.format.TwinFile;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MapIndex;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.Segments;
+import io.ashlar.dataplane.store.log.write.Replay;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -120,7 +139,7 @@ final class Recovery {
         return orderly && shortOfSegments() ? found.scan.resumeOffset() : 0;
     }
 
-    /** Also where the file system has none left for the next few ({@link SpaceReservation}). */
+    /** Also where the file system has none left for the next few ({@code SpaceReservation}). */
     private boolean shortOfSegments() throws IOException {
         Segments segments = device.segments;
         int used = segments.usedUpTo();

@@ -8,6 +8,8 @@ import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.MapPageCache;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;

@@ -14,6 +14,7 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFiles;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

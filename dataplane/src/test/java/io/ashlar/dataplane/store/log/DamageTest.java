@@ -14,6 +14,7 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

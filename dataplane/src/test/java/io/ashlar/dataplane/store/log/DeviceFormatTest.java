@@ -8,6 +8,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

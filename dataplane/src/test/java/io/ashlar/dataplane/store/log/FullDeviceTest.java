@@ -17,6 +17,8 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.TailIndex;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;

@@ -13,6 +13,8 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.LogFile;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Random;

@@ -1,6 +1,11 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.LogFile;
+import io.ashlar.dataplane.store.log.format.LogPosition;
+import io.ashlar.dataplane.store.log.format.RecordType;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.Segments;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

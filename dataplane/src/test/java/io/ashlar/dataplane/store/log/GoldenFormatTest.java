@@ -14,6 +14,7 @@ import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import io.ashlar.metadata.model.EpochStart;
 import java.io.IOException;
 import java.nio.file.Path;

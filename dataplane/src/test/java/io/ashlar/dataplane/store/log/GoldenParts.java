@@ -2,6 +2,18 @@ package io.ashlar.dataplane.store.log;
 
 import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.Standing;
+import io.ashlar.dataplane.store.log.format.MirrorRow;
+import io.ashlar.dataplane.store.log.gc.Cleaner;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.task.IoTask;
+import io.ashlar.dataplane.store.log.task.IoTaskRunner;
+import io.ashlar.dataplane.store.log.write.AppendRules;
+import io.ashlar.dataplane.store.log.write.Appender;
+import io.ashlar.dataplane.store.log.write.Checkpoint;
+import io.ashlar.dataplane.store.log.write.Durability;
+import io.ashlar.dataplane.store.log.write.LogTail;
+import io.ashlar.dataplane.store.log.write.PendingRecord;
 import java.io.IOException;
 
 /** The parts of a device, without anything that decides when. */

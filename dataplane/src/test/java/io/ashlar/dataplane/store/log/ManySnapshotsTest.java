@@ -13,6 +13,8 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.LogFile;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;

@@ -10,6 +10,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.file.DeviceFiles;
 import io.ashlar.dataplane.store.file.DirectoryFiles;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;

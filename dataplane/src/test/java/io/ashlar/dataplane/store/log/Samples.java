@@ -13,11 +13,12 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.MirrorLabel;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import java.util.Random;
 import java.util.UUID;
 
 /** Values that the tests share. */
-final class Samples {
+public final class Samples {
 
     static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     static final DeviceId DEVICE = new DeviceId(new UUID(3, 4));
@@ -31,7 +32,7 @@ final class Samples {
         return new PageCacheIdentity(id, "");
     }
 
-    static MirrorLabel label(long extent, long blocks) {
+    public static MirrorLabel label(long extent, long blocks) {
         return new MirrorLabel(
                 CLUSTER,
                 new VolumeId(7),

@@ -11,6 +11,7 @@ import io.ashlar.common.config.ByteSize;
 import io.ashlar.dataplane.LoopDisk;
 import io.ashlar.dataplane.store.StoreRequest;
 import io.ashlar.dataplane.store.StoredMirror;
+import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;

@@ -9,6 +9,7 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -20,6 +20,8 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
+import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -15,6 +15,8 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.LogFile;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Set;

@@ -27,6 +27,7 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.DeviceTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

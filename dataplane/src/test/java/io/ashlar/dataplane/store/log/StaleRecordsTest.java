@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreRequest;
+import io.ashlar.dataplane.store.log.format.Superblock;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;

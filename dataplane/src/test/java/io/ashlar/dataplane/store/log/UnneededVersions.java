@@ -1,6 +1,8 @@
 package io.ashlar.dataplane.store.log;
 
 import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.util.List;
 
 /** Finds what a device keeps for snapshots that it does not have. */

@@ -1,0 +1,149 @@
+package io.ashlar.dataplane.store.log.format;
+
+import io.ashlar.common.crypt.MasterId;
+import io.ashlar.common.crypt.WrappedKey;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.Lineage;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a device knows durably beside its log, replaced as a whole: how it was left, and its mirrors
+ * with their labels and standings. It lies apart from the log so that damage there never makes a
+ * standing go back, and so that a full device still takes one.
+ *
+ * @param cacheIdentity of what was written since the device was last opened
+ * @param clean whether it was closed in order
+ * @param syncFailed whether a write or sync failed since mirrors were last marked suspect
+ * @param end if clean, the number after the last record
+ * @param rows one a mirror
+ */
+public record DeviceTable(
+        PageCacheIdentity cacheIdentity,
+        boolean clean,
+        boolean syncFailed,
+        long end,
+        List<MirrorRow> rows) {
+
+    public static final String NAME = "table";
+    public static final int MAGIC = 0x54485341; // "ASHT"
+
+    /**
+     * Its content is that of version 1. It says that the log may hold records which that did not
+     * know: it is replaced before the first is appended, so no older software cuts the log there.
+     */
+    public static final int VERSION = 2;
+
+    /**
+     * The same content again, before the first snapshot is appended. A device that never had one
+     * can be used by software that knows none.
+     */
+    public static final int SNAPSHOTS = 3;
+
+    public static final DeviceTable EMPTY =
+            new DeviceTable(PageCacheIdentity.UNKNOWN, true, false, 1, List.of());
+
+    public DeviceTable {
+        rows = List.copyOf(rows);
+    }
+
+    /** Whether writes may be gone that were not synced when the device was left. */
+    public boolean mayLackWrites(PageCacheIdentity now) {
+        return !clean && now.mayHaveLostWritesOf(cacheIdentity);
+    }
+
+    public byte[] encode() {
+        ByteWriter to = new ByteWriter();
+        to.text(cacheIdentity.bootId())
+                .u8(clean ? 1 : 0)
+                .u8(syncFailed ? 1 : 0)
+                .u64(end)
+                .u32(rows.size());
+        rows.forEach(row -> row.encode(to));
+        // Software that does not know what follows does not read as far.
+        List<MirrorRow> encrypted =
+                rows.stream().filter(row -> row.label().key().isPresent()).toList();
+        List<MirrorRow> withLineage =
+                rows.stream().filter(row -> row.label().lineage().isPresent()).toList();
+        boolean lists = !encrypted.isEmpty() || !withLineage.isEmpty();
+        if (!cacheIdentity.mount().isEmpty() || lists) {
+            to.text(cacheIdentity.mount());
+        }
+        if (lists) {
+            to.u32(encrypted.size());
+            encrypted.forEach(row -> {
+                WrappedKey key = row.label().key().orElseThrow();
+                to.u64(row.id().value())
+                        .uuid(key.id())
+                        .text(key.master().toString())
+                        .text(key.sealed());
+            });
+        }
+        if (!withLineage.isEmpty()) {
+            to.u32(withLineage.size());
+            for (MirrorRow row : withLineage) {
+                Lineage lineage = row.label().lineage().orElseThrow();
+                to.u64(row.id().value()).u64(lineage.originVolume()).u64(lineage.originSnapshot());
+                to.u32(lineage.generation()).u64(lineage.lastSnapshot());
+            }
+        }
+        List<MirrorRow> withCut =
+                withLineage.stream()
+                        .filter(row -> row.label().lineage().orElseThrow().knowsOriginCut())
+                        .toList();
+        if (!withCut.isEmpty()) {
+            to.u32(withCut.size());
+            for (MirrorRow row : withCut) {
+                Lineage lineage = row.label().lineage().orElseThrow();
+                to.u64(row.id().value()).u32(lineage.originExtents());
+                to.u64(lineage.originCut().epoch()).u64(lineage.originCut().seq());
+            }
+        }
+        return to.toBytes();
+    }
+
+    public static DeviceTable decode(ByteBuffer from) {
+        String bootId = ByteWriter.text(from);
+        boolean clean = from.get() != 0;
+        boolean syncFailed = from.get() != 0;
+        long end = from.getLong();
+        int count = from.getInt();
+        List<MirrorRow> rows = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            rows.add(MirrorRow.decode(from));
+        }
+        String mount = from.hasRemaining() ? ByteWriter.text(from) : "";
+        Map<MirrorId, WrappedKey> keys = new HashMap<>();
+        for (int left = from.hasRemaining() ? from.getInt() : 0; left > 0; left--) {
+            keys.put(
+                    new MirrorId(from.getLong()),
+                    new WrappedKey(
+                            ByteWriter.uuid(from),
+                            MasterId.parse(ByteWriter.text(from)),
+                            ByteWriter.text(from)));
+        }
+        Map<MirrorId, Lineage> lineages = new HashMap<>();
+        for (int left = from.hasRemaining() ? from.getInt() : 0; left > 0; left--) {
+            lineages.put(
+                    new MirrorId(from.getLong()),
+                    new Lineage(from.getLong(), from.getLong(), from.getInt(), from.getLong()));
+        }
+        for (int left = from.hasRemaining() ? from.getInt() : 0; left > 0; left--) {
+            MirrorId mirror = new MirrorId(from.getLong());
+            int extents = from.getInt();
+            Position cut = new Position(from.getLong(), from.getLong());
+            lineages.computeIfPresent(mirror, (_, lineage) -> lineage.withOriginCut(extents, cut));
+        }
+        rows.replaceAll(row ->
+                row.with(
+                        row.label()
+                                .with(Optional.ofNullable(keys.get(row.id())))
+                                .withLineage(Optional.ofNullable(lineages.get(row.id())))));
+        return new DeviceTable(new PageCacheIdentity(bootId, mount), clean, syncFailed, end, rows);
+    }
+}

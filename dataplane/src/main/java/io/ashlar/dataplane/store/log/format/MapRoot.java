@@ -1,0 +1,262 @@
+package io.ashlar.dataplane.store.log.format;
+
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.journal.Position;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A checkpoint: the state of all mirrors at one position of the log, from which replay goes on. The
+ * maps and their indexes lie in the log; this says where the indexes are.
+ *
+ * @param position replay begins here
+ * @param segments those in use when the checkpoint was finished
+ * @param mirrors those that existed at the position, and dropped ones whose blocks still counted
+ */
+public record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage> mirrors) {
+
+    public static final String NAME = "map";
+    public static final int MAGIC = 0x50485341; // "ASHP"
+    public static final int VERSION = 2;
+
+    /** With {@code SnapshotVersions} of each mirror. */
+    public static final int SNAPSHOTS = DeviceTable.SNAPSHOTS;
+
+    /** Named the pages of the maps themselves, and not how much of them lies in a segment. */
+    private static final int WITHOUT_INDEX = 1;
+
+    public static final MapRoot EMPTY = new MapRoot(LogPosition.START, List.of(), List.of());
+
+    /**
+     * A segment in use.
+     *
+     * @param live blocks in it that maps point to, as of the position
+     * @param maps bytes in it of maps and their indexes
+     */
+    public record SegmentUse(int index, long generation, long salt, int live, int maps) {}
+
+    /**
+     * A part of the index of a map.
+     *
+     * @param number which
+     * @param pages how many pages it knows of
+     * @param at where its bytes begin in the log; 0 if it was never stored
+     * @param checksum CRC32C of them
+     * @param newest no change in those pages has a higher seq
+     */
+    public record IndexPart(int number, int pages, long at, int checksum, long newest) {
+
+        static final int BYTES = 28;
+
+        /** One that was never stored. */
+        public static IndexPart none(int number) {
+            return new IndexPart(number, 0, 0, 0, 0);
+        }
+    }
+
+    /**
+     * A mirror's state.
+     *
+     * @param birth tells this mirror from another that has or had its id
+     * @param stale as {@link StaleBody} has it
+     * @param tailFirst seq of the first change of the tail
+     * @param tail as {@code TailIndex} has it
+     * @param versions its snapshots
+     * @param index all parts of it
+     * @param pages all pages that ever held anything, where a root without index named them
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record MirrorImage(
+            long id,
+            long birth,
+            Position last,
+            long floor,
+            byte[] stale,
+            long tailFirst,
+            long[] tail,
+            SnapshotsImage versions,
+            List<IndexPart> index,
+            PageList pages) {
+
+        /** One that is no more, but for what its map is yet to give up. */
+        public static MirrorImage dropped(Owner owner) {
+            return new MirrorImage(
+                    owner.mirror(),
+                    owner.birth(),
+                    Position.START,
+                    0,
+                    new byte[0],
+                    1,
+                    new long[0],
+                    SnapshotsImage.NONE,
+                    List.of(),
+                    PageList.NONE);
+        }
+
+        /** With the indexes of its maps, that of the head first. */
+        public MirrorImage with(List<List<IndexPart>> stored) {
+            return new MirrorImage(
+                    id,
+                    birth,
+                    last,
+                    floor,
+                    stale,
+                    tailFirst,
+                    tail,
+                    versions.with(stored.subList(1, stored.size())),
+                    stored.getFirst(),
+                    pages);
+        }
+    }
+
+    /**
+     * What {@code SnapshotVersions} knows.
+     *
+     * @param needsPrune whether there may be old versions that no snapshot needs
+     * @param reservedPages pages that old versions may yet take
+     * @param layers the parts of the index of each
+     */
+    public record SnapshotsImage(
+            List<Cut> cuts, boolean needsPrune, int reservedPages, List<List<IndexPart>> layers) {
+
+        static final SnapshotsImage NONE = new SnapshotsImage(List.of(), false, 0, List.of());
+
+        SnapshotsImage with(List<List<IndexPart>> stored) {
+            return new SnapshotsImage(cuts, needsPrune, reservedPages, stored);
+        }
+
+        private long bytes() {
+            long bytes = 3 * Integer.BYTES + 1 + (long) cuts.size() * SnapshotPointsBody.CUT_BYTES;
+            for (List<IndexPart> index : layers) {
+                bytes += Integer.BYTES + (long) index.size() * IndexPart.BYTES;
+            }
+            return bytes;
+        }
+
+        private void encode(ByteWriter to) {
+            to.u32(cuts.size());
+            SnapshotPointsBody.encode(cuts, to);
+            to.u8(needsPrune ? 1 : 0).u32(reservedPages).u32(layers.size());
+            layers.forEach(index -> MapRoot.encode(index, to));
+        }
+
+        private static SnapshotsImage decode(ByteBuffer from) {
+            List<Cut> cuts = SnapshotPointsBody.decode(from, from.getInt());
+            boolean needsPrune = from.get() != 0;
+            int reservedPages = from.getInt();
+            List<List<IndexPart>> layers = new ArrayList<>();
+            for (int n = from.getInt(); n > 0; n--) {
+                layers.add(parts(from, from.getInt()));
+            }
+            return new SnapshotsImage(cuts, needsPrune, reservedPages, layers);
+        }
+    }
+
+    /** In the form of a version that the device may have. */
+    public byte[] encode(int version) {
+        ByteWriter to = new ByteWriter(encodedBytes(version));
+        to.u64(position.generation()).u64(position.end()).u64(position.number());
+        to.u32(segments.size());
+        for (SegmentUse s : segments) {
+            to.u32(s.index).u64(s.generation).u64(s.salt).u32(s.live).u32(s.maps);
+        }
+        to.u32(mirrors.size());
+        for (MirrorImage mirror : mirrors) {
+            encode(mirror, to);
+            if (version >= SNAPSHOTS) {
+                mirror.versions.encode(to);
+            }
+        }
+        return to.toBytes();
+    }
+
+    /** Exactly: there is memory for a large root once, not for copies of it. */
+    private int encodedBytes(int version) {
+        long bytes = 3 * Long.BYTES + 2 * Integer.BYTES + segments.size() * 28L;
+        for (MirrorImage m : mirrors) {
+            bytes += 6 * Long.BYTES + 3 * Integer.BYTES + m.stale.length;
+            bytes += (long) m.tail.length * Long.BYTES;
+            bytes += (long) m.index.size() * IndexPart.BYTES;
+            bytes += version >= SNAPSHOTS ? m.versions.bytes() : 0;
+        }
+        return Math.toIntExact(bytes);
+    }
+
+    private static void encode(MirrorImage m, ByteWriter to) {
+        to.u64(m.id).u64(m.birth).u64(m.last.epoch()).u64(m.last.seq()).u64(m.floor);
+        to.bytes(m.stale);
+        to.u64(m.tailFirst).u32(m.tail.length);
+        for (long entry : m.tail) {
+            to.u64(entry);
+        }
+        encode(m.index, to);
+    }
+
+    private static void encode(List<IndexPart> index, ByteWriter to) {
+        to.u32(index.size());
+        for (IndexPart part : index) {
+            to.u32(part.number).u32(part.pages).u64(part.at).u32(part.checksum).u64(part.newest);
+        }
+    }
+
+    /** Of any version up to {@link #SNAPSHOTS}. */
+    public static MapRoot decode(TwinFile file) throws IOException {
+        ByteBuffer body = file.read();
+        return decode(body, file.version());
+    }
+
+    private static MapRoot decode(ByteBuffer from, int version) {
+        LogPosition position = new LogPosition(from.getLong(), from.getLong(), from.getLong());
+        List<SegmentUse> segments = new ArrayList<>();
+        for (int n = from.getInt(); n > 0; n--) {
+            segments.add(
+                    new SegmentUse(
+                            from.getInt(),
+                            from.getLong(),
+                            from.getLong(),
+                            from.getInt(),
+                            version == WITHOUT_INDEX ? 0 : from.getInt()));
+        }
+        List<MirrorImage> mirrors = new ArrayList<>();
+        for (int n = from.getInt(); n > 0; n--) {
+            mirrors.add(mirror(from, version));
+        }
+        return new MapRoot(position, segments, mirrors);
+    }
+
+    private static MirrorImage mirror(ByteBuffer from, int version) {
+        long id = from.getLong();
+        long birth = from.getLong();
+        Position last = new Position(from.getLong(), from.getLong());
+        long floor = from.getLong();
+        byte[] stale = ByteWriter.bytes(from);
+        long tailFirst = from.getLong();
+        long[] tail = new long[from.getInt()];
+        for (int i = 0; i < tail.length; i++) {
+            tail[i] = from.getLong();
+        }
+        int count = from.getInt();
+        PageList pages = version == WITHOUT_INDEX ? PageList.read(from, count) : PageList.NONE;
+        List<IndexPart> index = version == WITHOUT_INDEX ? List.of() : parts(from, count);
+        SnapshotsImage versions =
+                version < SNAPSHOTS ? SnapshotsImage.NONE : SnapshotsImage.decode(from);
+        return new MirrorImage(
+                id, birth, last, floor, stale, tailFirst, tail, versions, index, pages);
+    }
+
+    private static List<IndexPart> parts(ByteBuffer from, int count) {
+        List<IndexPart> index = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            index.add(
+                    new IndexPart(
+                            from.getInt(),
+                            from.getInt(),
+                            from.getLong(),
+                            from.getInt(),
+                            from.getLong()));
+        }
+        return index;
+    }
+}

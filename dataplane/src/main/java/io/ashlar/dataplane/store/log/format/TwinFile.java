@@ -1,0 +1,242 @@
+package io.ashlar.dataplane.store.log.format;
+
+import io.ashlar.common.block.Checksum;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.dataplane.store.file.ByteSource;
+import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.file.DeviceFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/**
+ * A small content kept in two files, {@code NAME-a} and {@code NAME-b}, replaced as a whole.
+ *
+ * <p>Crash order: 1. write a; 2. sync a; 3. write b; 4. sync b. Before 2 is done b holds the old
+ * content, after it a holds the new one; so a torn write never shows, and between replacements a
+ * copy that rots is restored from the other. The copy with the higher generation counts. After a
+ * crash between 2 and 4 only a may be whole: then b is first.
+ */
+public final class TwinFile implements AutoCloseable {
+
+    private static final int HEADER = 32;
+    private static final int MAX_BODY = Integer.MAX_VALUE - 64;
+    private static final long MIN_RESERVED = 1 << 20;
+
+    private final String name;
+    private final int magic;
+    private final int version;
+
+    /** Of the content that is there. */
+    private int found;
+
+    private final DeviceFile[] copies;
+    private final String place;
+    private long generation;
+    private long reserved;
+
+    /** Whether who wrote the newest copy may have ended before it was synced. */
+    private boolean maybeUnsynced;
+
+    /** Which copy surely holds the newest content: the other one is written first. */
+    private int newest = 1;
+
+    private TwinFile(String name, int magic, int version, DeviceFile[] copies, String place) {
+        this.name = name;
+        this.magic = magic;
+        this.version = version;
+        this.found = version;
+        this.copies = copies;
+        this.place = place;
+    }
+
+    /** Makes both files; their names are durable after {@link DeviceFiles#syncNames}. */
+    public static TwinFile create(
+            DeviceFiles files, String name, int magic, int version, byte[] body)
+            throws IOException {
+        DeviceFile[] copies = {files.create(name + "-a"), files.create(name + "-b")};
+        TwinFile twin = new TwinFile(name, magic, version, copies, files.place());
+        twin.replace(body, version);
+        return twin;
+    }
+
+    /**
+     * Opens both files, whose content may be of {@code version} or an earlier one. A missing file
+     * is an error: nothing here ever deletes one.
+     */
+    public static TwinFile open(DeviceFiles files, String name, int magic, int version)
+            throws IOException {
+        DeviceFile[] copies = new DeviceFile[2];
+        for (int i = 0; i < 2; i++) {
+            String file = name + (i == 0 ? "-a" : "-b");
+            copies[i] =
+                    files.open(file)
+                            .orElseThrow(() ->
+                                    new StorageException(
+                                            ErrorCode.CORRUPT,
+                                            "device "
+                                                    + files.place()
+                                                    + ": file "
+                                                    + file
+                                                    + " is missing; restore it, or format a"
+                                                    + " new device and let its mirrors be"
+                                                    + " copied anew"));
+        }
+        return new TwinFile(name, magic, version, copies, files.place());
+    }
+
+    /** The newest content that is whole. */
+    public ByteBuffer read() throws IOException {
+        Optional<Copy> a = copy(copies[0]);
+        Optional<Copy> b = copy(copies[1]);
+        newest = a.isPresent() && (b.isEmpty() || a.get().generation > b.get().generation) ? 0 : 1;
+        Copy copy = (newest == 0 ? a : b).orElseThrow(this::damaged);
+        generation = copy.generation;
+        found = copy.version;
+        maybeUnsynced = true;
+        return copy.body.duplicate().order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Of the content that was read, or written since. */
+    public int version() {
+        return found;
+    }
+
+    /** Whether both copies are whole and alike. */
+    public boolean agrees() throws IOException {
+        Optional<Copy> a = copy(copies[0]);
+        Optional<Copy> b = copy(copies[1]);
+        return a.isPresent() && b.isPresent() && a.get().generation == b.get().generation;
+    }
+
+    /** Makes both copies whole and alike again from the newest; whether that was needed. */
+    public boolean repair() throws IOException {
+        if (agrees()) {
+            return false;
+        }
+        ByteBuffer body = read();
+        byte[] bytes = new byte[body.remaining()];
+        body.get(bytes);
+        write(bytes);
+        return true;
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+
+    /** Replaces the content, durably, by one of this version. */
+    public void replace(byte[] body, int ofVersion) throws IOException {
+        found = ofVersion;
+        write(body);
+    }
+
+    private void write(byte[] body) throws IOException {
+        if (maybeUnsynced) {
+            copies[newest].sync();
+            maybeUnsynced = false;
+        }
+        generation++;
+        reserveFor((long) HEADER + body.length);
+        ByteBuffer header = header(body);
+        for (int copy : new int[] {1 - newest, newest}) {
+            copies[copy].write(header.duplicate(), 0);
+            copies[copy].write(ByteBuffer.wrap(body), HEADER);
+            copies[copy].sync();
+            newest = copy;
+        }
+    }
+
+    /** Space to grow into: on a full file system the device goes on, and so does its content. */
+    private void reserveFor(long length) throws IOException {
+        if (length > reserved / 2) {
+            reserved = Math.max(MIN_RESERVED, 4 * length);
+            for (DeviceFile copy : copies) {
+                boolean _ = copy.reserve(0, reserved); // if not, the write finds out
+            }
+        }
+    }
+
+    private ByteBuffer header(byte[] body) {
+        ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.LITTLE_ENDIAN);
+        header.putInt(magic).putInt(found).putLong(generation).putInt(body.length).putInt(0);
+        header.putLong(0).flip();
+        return header.putInt(20, checksum(header, body));
+    }
+
+    private static int checksum(ByteBuffer header, byte[] body) {
+        CRC32C crc = new CRC32C();
+        crc.update(header.duplicate());
+        crc.update(body);
+        return (int) crc.getValue();
+    }
+
+    /** What the disk cannot read is no whole copy: the other one may be. */
+    private Optional<Copy> copy(DeviceFile file) throws IOException {
+        ByteSource readable = file.legible();
+        ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.LITTLE_ENDIAN);
+        if (readable.read(header, 0) < HEADER || header.getInt(0) != magic) {
+            return Optional.empty();
+        }
+        int length = header.getInt(16);
+        if (length < 0 || length > MAX_BODY || length > file.size() - HEADER) {
+            return Optional.empty();
+        }
+        ByteBuffer image = ByteBuffer.allocate(HEADER + length).order(ByteOrder.LITTLE_ENDIAN);
+        if (readable.read(image, 0) < HEADER + length) {
+            return Optional.empty();
+        }
+        image.flip();
+        int stored = image.getInt(20);
+        if (Checksum.of(image.putInt(20, 0)) != stored) {
+            return Optional.empty();
+        }
+        int written = image.getInt(4);
+        if (written < 1 || written > version) {
+            throw wrongVersion(written);
+        }
+        return Optional.of(new Copy(image.getLong(8), written, image.slice(HEADER, length)));
+    }
+
+    private StorageException damaged() {
+        return new StorageException(
+                ErrorCode.CORRUPT,
+                "device "
+                        + place
+                        + ": neither "
+                        + name
+                        + "-a nor "
+                        + name
+                        + "-b is whole (bad checksum, cut short, unreadable, or not of this kind);"
+                        + " if this is"
+                        + " an Ashlar device, take the data off with 'ashlar device export' where"
+                        + " that still works, format a new one and let its mirrors be copied anew");
+    }
+
+    private StorageException wrongVersion(int written) {
+        return new StorageException(
+                ErrorCode.WRONG_VERSION,
+                "device "
+                        + place
+                        + ": "
+                        + name
+                        + " has format version "
+                        + written
+                        + ", this software knows version "
+                        + version
+                        + "; run the version that wrote it");
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (DeviceFile copy : copies) {
+            copy.close();
+        }
+    }
+
+    private record Copy(long generation, int version, ByteBuffer body) {}
+}

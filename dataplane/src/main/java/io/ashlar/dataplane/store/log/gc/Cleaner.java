@@ -1,0 +1,333 @@
+package io.ashlar.dataplane.store.log.gc;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
+import io.ashlar.common.id.MirrorId;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import io.ashlar.dataplane.store.log.format.PayloadBlocks;
+import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.RecordType;
+import io.ashlar.dataplane.store.log.format.SegmentReader;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.StoredPage;
+import io.ashlar.dataplane.store.log.write.Appender;
+import io.ashlar.dataplane.store.log.write.LogTail;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+
+/**
+ * Empties segments: what is still needed of one is appended anew, and the next checkpoint frees it.
+ * Goes record by record, so that it can be given a little time between requests.
+ *
+ * <p>Needed are the blocks that a map points to, whole records of changes above a mirror's floor,
+ * and pages of maps. Cost and benefit as in Rosenblum and Ousterhout, The Design and Implementation
+ * of a Log-Structured File System, section 3.5: free space gained times age over bytes moved.
+ */
+public final class Cleaner {
+
+    private static final long RECORD_COST = 512;
+
+    /** A read of the disk takes as long as so many bytes: 0.1 ms. */
+    private static final long FETCH_COST = 64 << 10;
+
+    /** What is left of a segment and less than this is not worth a record of its own. */
+    private static final long MIN_SPLIT_BYTES = 64 << 10;
+
+    private final Device device;
+    private final LogTail tail;
+    private final Appender appender;
+
+    private Optional<Victim> victim = Optional.empty();
+    private long movedBytes;
+
+    private static final class Victim {
+        final int segment;
+        final long generation;
+        final SegmentReader reader;
+        long at;
+
+        Victim(int segment, long generation, SegmentReader reader, long at) {
+            this.segment = segment;
+            this.generation = generation;
+            this.reader = reader;
+            this.at = at;
+        }
+    }
+
+    public Cleaner(Device device, LogTail tail, Appender appender) {
+        this.device = device;
+        this.tail = tail;
+        this.appender = appender;
+    }
+
+    /** Bytes of blocks that were appended anew since the device was opened. */
+    long movedBytes() {
+        return movedBytes;
+    }
+
+    boolean active() {
+        return victim.isPresent();
+    }
+
+    /** Whether a segment that is at most {@code full} in use waits to be emptied. */
+    boolean mayPick(double full) {
+        long now = tail.position().generation();
+        for (int i = 0; i < device.segments.count(); i++) {
+            if (device.segments.cleanable(i, now, full)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Picks the segment that is worth most, of those at most {@code full} in use. */
+    public boolean pick(double full) {
+        long now = tail.position().generation();
+        int best = -1;
+        double bestScore = 0;
+        for (int i = 0; i < device.segments.count(); i++) {
+            double score = device.segments.cleanable(i, now, full) ? score(i, now) : 0;
+            if (score > bestScore) {
+                best = i;
+                bestScore = score;
+            }
+        }
+        if (best >= 0) {
+            begin(best);
+        }
+        return best >= 0;
+    }
+
+    /** The last segment from {@code first} on that waits to be emptied, and is at most so full. */
+    OptionalInt last(int first, double full) {
+        long now = tail.position().generation();
+        return IntStream.iterate(device.segments.count() - 1, i -> i >= first, i -> i - 1)
+                .filter(i -> device.segments.cleanable(i, now, full))
+                .findFirst();
+    }
+
+    /** Begins to empty a segment. */
+    void begin(int segment) {
+        long start = device.segments.start(segment);
+        SegmentReader reader =
+                new SegmentReader(
+                        device.readable,
+                        start + device.segments.segmentBytes(),
+                        device.segments.salt(segment));
+        long generation = device.segments.generation(segment);
+        victim =
+                Optional.of(
+                        new Victim(segment, generation, reader, start + device.superblock.unit()));
+    }
+
+    private double score(int segment, long now) {
+        double used = device.segments.used(segment);
+        double age = now - device.segments.generation(segment);
+        return (1 - used) * age / (1 + used);
+    }
+
+    /**
+     * Moves about {@code budget} bytes, fewer where maps have to be read; ends the segment when its
+     * last record is done.
+     */
+    public void step(long budget) throws IOException {
+        step(budget, Long.MAX_VALUE);
+    }
+
+    /** The same, and passes over about {@code distance} bytes at most: dead ones are read, too. */
+    void step(long budget, long distance) throws IOException {
+        long left = budget;
+        long passed = 0;
+        while (left > 0 && passed < distance && victim.isPresent()) {
+            Victim v = victim.get();
+            Optional<RecordFrame> frame = v.reader.record(v.at);
+            if (frame.isEmpty()) {
+                // The end, or damage: then what lies behind stays, and so does the segment.
+                device.segments.cleaned(v.segment, v.generation);
+                victim = Optional.empty();
+                return;
+            }
+            long fetches = device.cache.fetches();
+            long moved = move(v.reader, frame.get(), v.at);
+            movedBytes += moved;
+            left -= RECORD_COST + moved;
+            left -= (device.cache.fetches() - fetches) * FETCH_COST;
+            v.at += frame.get().recordBytes();
+            passed += frame.get().recordBytes();
+        }
+    }
+
+    private long move(SegmentReader reader, RecordFrame frame, long at) throws IOException {
+        LogRecord record = frame.record();
+        MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
+        if (mirror == null || !mirror.row.owner().equals(record.owner())) {
+            return 0;
+        }
+        long payloadAt = at + RecordFrame.payloadOffset(frame.bodyBytes());
+        if (record.type().isOfMap()) {
+            BlockMap map = mirror.versions.map(record.layer());
+            if (map != null) {
+                markForRewrite(map, record, payloadAt);
+            }
+            return 0;
+        }
+        if (isTail(mirror, record, at) && reader.payloadIsIntact(frame, at)) {
+            return moveChange(mirror, frame, payloadAt);
+        }
+        return moveBlocks(mirror, record, payloadAt);
+    }
+
+    /** What a map or its index still finds here the next checkpoint stores elsewhere. */
+    private void markForRewrite(BlockMap map, LogRecord record, long payloadAt) {
+        int number = (int) record.first();
+        if (record.type() == RecordType.MAP_INDEX) {
+            MapRoot.IndexPart part = map.index().part(number);
+            if (part != null && part.at() == payloadAt) {
+                map.index().touch(number);
+                appender.changed();
+            }
+            return;
+        }
+        StoredPage stored = map.index().get(number);
+        if (stored == null) {
+            return;
+        }
+        if (stored.at() == payloadAt) {
+            map.markForRewrite(number);
+            appender.changed();
+        } else if (stored.changesAt() == payloadAt) {
+            map.markChangesForRewrite(number);
+            appender.changed();
+        }
+    }
+
+    private static boolean isTail(MirrorState mirror, LogRecord record, long at) {
+        return switch (record.type()) {
+            case WRITE, ZERO, CUT, TAIL ->
+                    mirror.tail.contains(record.position().seq())
+                            && mirror.tail.at(record.position().seq()) == at;
+            case COPY, RELOCATE, REPAIR, RESYNC, KEEP, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> false;
+        };
+    }
+
+    private long moveChange(MirrorState mirror, RecordFrame frame, long payloadAt)
+            throws IOException {
+        LogRecord r = frame.record();
+        byte[] payload = new byte[frame.payloadBytes()];
+        if (device.readable.read(ByteBuffer.wrap(payload), payloadAt) < payload.length) {
+            return moveBlocks(mirror, r, payloadAt);
+        }
+        appender.append(
+                mirror,
+                new LogRecord(
+                        RecordType.TAIL,
+                        r.trim(),
+                        r.owner(),
+                        r.position(),
+                        r.first(),
+                        r.blocks(),
+                        r.floor(),
+                        r.body()),
+                payload);
+        return payload.length;
+    }
+
+    private long moveBlocks(MirrorState mirror, LogRecord record, long payloadAt)
+            throws IOException {
+        long[] blocks = PayloadBlocks.of(record);
+        long moved = 0;
+        int i = 0;
+        while (i < blocks.length) {
+            int page = (int) (blocks[i] / Blocks.PER_PAGE);
+            int end = i + 1;
+            while (end < blocks.length && blocks[end] / Blocks.PER_PAGE == page) {
+                end++;
+            }
+            moved += movePage(mirror, page, blocks, i, end, payloadAt);
+            i = end;
+        }
+        return moved;
+    }
+
+    /**
+     * Moves those of {@code blocks[from..to)}, all of one page, that a map still finds here. In two
+     * records where one does not fit into what is left of a segment: in small segments long records
+     * would else leave as much unused as cleaning gains.
+     */
+    private long movePage(
+            MirrorState mirror, int pageIndex, long[] blocks, int from, int to, long payloadAt)
+            throws IOException {
+        ByteBuffer body =
+                ByteBuffer.allocate((to - from) * BlockEntry.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer payload = ByteBuffer.allocate((to - from) << Blocks.SHIFT);
+        byte[] block = new byte[Blocks.SIZE];
+        long moved = 0;
+        for (int i = from; i < to; i++) {
+            int index = BlockMap.indexOf(blocks[i]);
+            long at = payloadAt + ((long) i << Blocks.SHIFT);
+            MapPage page = mirror.versions.pagePointingTo(blocks[i], at);
+            if (page == null) {
+                continue;
+            }
+            if (device.readable.read(ByteBuffer.wrap(block), at) < Blocks.SIZE) {
+                continue; // stays where it is, and with it the segment: it may yet be read
+            }
+            boolean whole = Checksum.ofBlock(block, 0) == page.checksum(index);
+            if (fillsSegment(body.position(), payload.position())) {
+                moved += relocate(mirror, pageIndex, body, payload);
+            }
+            // A damaged block is not moved: its place is noted as lost, so that reads say so.
+            byte kind = whole ? BlockEntry.DATA : BlockEntry.LOST;
+            new BlockEntry(index, kind, whole ? page.checksum(index) : 0, page.seq(index))
+                    .write(body);
+            if (whole) {
+                payload.put(block);
+            }
+        }
+        return moved + relocate(mirror, pageIndex, body, payload);
+    }
+
+    private boolean fillsSegment(int bodyBytes, int payloadBytes) {
+        long more = tail.paddedBytes(bodyBytes + BlockEntry.BYTES, payloadBytes + Blocks.SIZE);
+        return bodyBytes > 0
+                && tail.remainingBytes() >= MIN_SPLIT_BYTES
+                && more > tail.remainingBytes();
+    }
+
+    private long relocate(MirrorState mirror, int page, ByteBuffer body, ByteBuffer payload)
+            throws IOException {
+        byte[] entries = taken(body);
+        byte[] blocks = taken(payload);
+        if (entries.length > 0) {
+            LogRecord record =
+                    new LogRecord(
+                            RecordType.RELOCATE,
+                            false,
+                            mirror.row.owner(),
+                            Position.START,
+                            page,
+                            entries.length / BlockEntry.BYTES,
+                            0,
+                            entries);
+            appender.append(mirror, record, blocks);
+        }
+        return blocks.length;
+    }
+
+    private static byte[] taken(ByteBuffer from) {
+        byte[] bytes = new byte[from.position()];
+        from.flip().get(bytes);
+        from.clear();
+        return bytes;
+    }
+}

@@ -1,0 +1,115 @@
+package io.ashlar.dataplane.store.log.read;
+
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.file.ByteSource;
+import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What an image of some blocks of a page is to have, looked up on the device's thread: the first of
+ * them whose versions with bytes are no more than a page has blocks, but one at least.
+ *
+ * <p>An old version that cannot be read is in the image as lost: the block itself is worth copying.
+ */
+final class PageImageBuilder {
+
+    private static final int NOT_READ = -1;
+
+    private final int page;
+    private final List<Version> versions = new ArrayList<>(Blocks.PER_PAGE);
+    private int reads;
+
+    /**
+     * A version of a block: what a page of a map says of it now.
+     *
+     * @param old whether only snapshots need it
+     * @param read which block of the read it is, or {@link #NOT_READ}
+     */
+    private record Version(int index, MapPage from, byte kind, long seq, boolean old, int read) {}
+
+    PageImageBuilder(MirrorState mirror, int page, long[] mask) {
+        this.page = page;
+        MapPage now = mirror.map.page(page);
+        List<MapPage> old = mirror.versions.old(page);
+        for (int index : BlockSet.indexes(mask)) {
+            List<MapPage> all = new ArrayList<>();
+            if (!old.isEmpty()) {
+                all.addAll(mirror.versions.needed(old, page, index));
+            }
+            all.add(now);
+            if (!add(index, all)) {
+                return;
+            }
+        }
+    }
+
+    private boolean add(int index, List<MapPage> all) {
+        List<Version> more = new ArrayList<>(all.size());
+        int next = reads;
+        for (int i = 0; i < all.size(); i++) {
+            MapPage from = all.get(i);
+            boolean old = i < all.size() - 1;
+            byte kind = kindOf(from, index);
+            boolean isRead = kind == PageImage.DATA || (kind >= PageImage.LOST && !old);
+            more.add(
+                    new Version(
+                            index, from, kind, from.seq(index), old, isRead ? next++ : NOT_READ));
+        }
+        if (!versions.isEmpty() && next > Blocks.PER_PAGE) {
+            return false;
+        }
+        versions.addAll(more);
+        reads = next;
+        return true;
+    }
+
+    private static byte kindOf(MapPage from, int index) {
+        byte kind = from.kind(index);
+        if (kind != BlockEntry.LOST) {
+            return kind;
+        }
+        return from.unsure(index) ? PageImage.UNSURE : PageImage.LOST;
+    }
+
+    BlockRead read(ByteSource log) {
+        BlockRead read = new BlockRead(log, reads);
+        for (Version version : versions) {
+            if (version.read != NOT_READ) {
+                read.add(version.read, version.from, version.index);
+            }
+        }
+        return read;
+    }
+
+    /** The image, or which blocks cannot be read as they are now. */
+    StoreAnswer answer(BlockRead read) {
+        List<Version> bad =
+                versions.stream()
+                        .filter(v -> !v.old && v.read != NOT_READ && read.isBad(v.read))
+                        .toList();
+        if (!bad.isEmpty()) {
+            return new StoreAnswer.Corrupt(
+                    bad.stream().mapToLong(v -> (long) page * Blocks.PER_PAGE + v.index).toArray(),
+                    bad.stream().mapToLong(Version::seq).toArray());
+        }
+        byte[] kinds = new byte[versions.size()];
+        for (int i = 0; i < kinds.length; i++) {
+            Version version = versions.get(i);
+            boolean lost = version.read != NOT_READ && read.isBad(version.read);
+            kinds[i] = lost ? PageImage.LOST : version.kind;
+        }
+        return new StoreAnswer.Image(
+                new PageImage(
+                        page,
+                        versions.stream().mapToInt(Version::index).toArray(),
+                        versions.stream().mapToLong(Version::seq).toArray(),
+                        kinds,
+                        read.good()));
+    }
+}

@@ -1,0 +1,165 @@
+package io.ashlar.dataplane.store.log.read;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.file.ByteSource;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MapIndex;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.StoredPage;
+import io.ashlar.dataplane.store.log.task.IoTask;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads from the disk itself what a page of a mirror's maps points to, and the page of each as the
+ * last checkpoint stored it. A bad block is what it answers; of a bad page memory has the original,
+ * so it is stored anew by the next checkpoint. A bad version that only snapshots need is no bad
+ * block: it is logged, and who reads it asks another mirror. Made and ended on the device's thread,
+ * after all that was appended is in the file.
+ */
+final class PageScrub implements IoTask {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PageScrub.class);
+
+    private final Device device;
+    private final MirrorState mirror;
+    private final int page;
+    private final Consumer<StoreAnswer> reply;
+    private final ByteSource disk;
+
+    /** The head first, then layers of old versions. */
+    private final List<Stored> stored;
+
+    /** What a page of one of the maps points to, and what lies in the log of it and its index. */
+    private final class Stored {
+
+        private final BlockMap map;
+        private final BlockRead read = new BlockRead(disk, Blocks.PER_PAGE);
+        private final @Nullable StoredPage whole;
+        private final MapRoot.@Nullable IndexPart part;
+        private final long[] offsets;
+        private boolean pageIntact = true;
+        private boolean partIntact = true;
+
+        Stored(BlockMap map) {
+            this.map = map;
+            MapPage now = map.page(page);
+            for (int i = 0; i < Blocks.PER_PAGE; i++) {
+                read.add(i, now, i);
+            }
+            this.whole = map.index().get(page);
+            // The first page of each part stands for it.
+            this.part = page % MapIndex.PAGES == 0 ? part() : null;
+            this.offsets =
+                    new long[] {
+                        whole == null ? 0 : whole.at(),
+                        whole == null ? 0 : whole.changesAt(),
+                        part == null ? 0 : part.at()
+                    };
+            device.segments.pin(read.locations());
+            device.segments.pin(offsets);
+        }
+
+        private MapRoot.@Nullable IndexPart part() {
+            return map.index().part(page / MapIndex.PAGES);
+        }
+
+        boolean needsIo() {
+            return whole != null || part != null || read.dataBytes() > 0;
+        }
+
+        void run() throws IOException {
+            read.run();
+            read.releaseBytes(); // a page may have hundreds of layers
+            pageIntact = whole == null || whole.isIntact(disk);
+            partIntact = part == null || MapIndex.isIntact(disk, part);
+        }
+
+        void release() {
+            device.segments.unpin(read.locations());
+            device.segments.unpin(offsets);
+        }
+
+        void repair() {
+            if (!pageIntact && Objects.equals(whole, map.index().get(page))) {
+                warn("page", page);
+                map.markForRewrite(page);
+            }
+            if (!partIntact && Objects.equals(part, part())) {
+                warn("part of the index", page / MapIndex.PAGES);
+                map.index().touch(page / MapIndex.PAGES);
+            }
+            if (map.layer() > 0 && !read.allValid()) {
+                LOG.warn(
+                        "device {}: {} blocks in page {} of mirror {} that only snapshots need are"
+                                + " damaged: other mirrors are asked for them",
+                        device.superblock.device(),
+                        read.bad().length,
+                        page,
+                        mirror.row.id());
+            }
+        }
+    }
+
+    PageScrub(Device device, MirrorState mirror, int page, Consumer<StoreAnswer> reply) {
+        this.device = device;
+        this.mirror = mirror;
+        this.page = page;
+        this.reply = reply;
+        this.disk = device.log.onDisk().legible();
+        this.stored = mirror.versions.maps().stream().map(Stored::new).toList();
+    }
+
+    /** Whether there is anything to read. */
+    boolean needsIo() {
+        return stored.stream().anyMatch(Stored::needsIo);
+    }
+
+    @Override
+    public void run() throws IOException {
+        for (Stored one : stored) {
+            one.run();
+        }
+    }
+
+    @Override
+    public void done() {
+        stored.forEach(Stored::release);
+        stored.forEach(Stored::repair);
+        long bytes = stored.stream().mapToLong(one -> one.read.dataBytes()).sum();
+        reply.accept(
+                Reads.answer(
+                        stored.getFirst().read,
+                        i -> (long) page * Blocks.PER_PAGE + i,
+                        () -> new StoreAnswer.Verified(bytes)));
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return true;
+    }
+
+    @Override
+    public void failed(StoreAnswer.Failed answer) {
+        stored.forEach(Stored::release);
+        reply.accept(answer);
+    }
+
+    private void warn(String what, int number) {
+        LOG.warn(
+                "device {}: {} {} of the map of mirror {} is damaged and is stored anew",
+                device.superblock.device(),
+                what,
+                number,
+                mirror.row.id());
+    }
+}

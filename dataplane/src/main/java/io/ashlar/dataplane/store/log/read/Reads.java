@@ -1,0 +1,150 @@
+package io.ashlar.dataplane.store.log.read;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Payload;
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.store.StoreAnswer;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.task.IoTask;
+import io.ashlar.dataplane.store.log.task.IoTaskRunner;
+import io.ashlar.dataplane.store.log.write.LogTail;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+
+/** Reads of blocks: looked up on the device's thread, carried out beside it. */
+public final class Reads {
+
+    private final Device device;
+    private final LogTail tail;
+    private final IoTaskRunner ioTasks;
+
+    public Reads(Device device, LogTail tail, IoTaskRunner ioTasks) {
+        this.device = device;
+        this.tail = tail;
+        this.ioTasks = ioTasks;
+    }
+
+    public void blocks(MirrorState mirror, BlockRange range, Consumer<StoreAnswer> reply)
+            throws IOException {
+        BlockRead read = new BlockRead(device.readable, range.count());
+        for (int i = 0; i < range.count(); i++) {
+            long block = range.first() + i;
+            read.add(i, mirror.map.pageOf(block), BlockMap.indexOf(block));
+        }
+        start(read, () -> answer(range, read), reply);
+    }
+
+    private static StoreAnswer answer(BlockRange range, BlockRead read) {
+        return answer(
+                read,
+                i -> range.first() + i,
+                () -> new StoreAnswer.Blocks(new Payload(read.bytes(), read.checksums())));
+    }
+
+    /** As a snapshot has them, which the mirror has. */
+    public void asOf(MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply)
+            throws IOException {
+        BlockRead read = new BlockRead(device.readable, range.count());
+        for (int i = 0; i < range.count(); i++) {
+            long block = range.first() + i;
+            read.add(i, mirror.versions.asOf(block, cut.at().seq()), BlockMap.indexOf(block));
+        }
+        start(read, () -> answer(range, read), reply);
+    }
+
+    public void image(MirrorState mirror, int page, long[] mask, Consumer<StoreAnswer> reply)
+            throws IOException {
+        PageImageBuilder builder = new PageImageBuilder(mirror, page, mask);
+        BlockRead read = builder.read(device.readable);
+        start(read, () -> builder.answer(read), reply);
+    }
+
+    /** A page of a mirror as the disk has it. */
+    public void verify(MirrorState mirror, int page, Consumer<StoreAnswer> reply)
+            throws IOException {
+        tail.flush();
+        PageScrub scrub = new PageScrub(device, mirror, page, reply);
+        if (scrub.needsIo()) {
+            ioTasks.background(scrub);
+        } else {
+            scrub.done();
+        }
+    }
+
+    private void start(BlockRead read, Supplier<StoreAnswer> answer, Consumer<StoreAnswer> reply)
+            throws IOException {
+        boolean anywhere = false;
+        boolean buffered = false;
+        for (long at : read.locations()) {
+            anywhere |= at != 0;
+            buffered |= at != 0 && tail.buffered(at);
+        }
+        if (buffered) {
+            tail.flush();
+        }
+        if (anywhere) {
+            ioTasks.read(new ReadTask(read, answer, reply));
+        } else {
+            reply.accept(answer.get());
+        }
+    }
+
+    /** What {@code whole} says, or which blocks are bad. */
+    static StoreAnswer answer(
+            BlockRead read, LongUnaryOperator blockOf, Supplier<StoreAnswer> ifValid) {
+        int[] bad = read.bad();
+        if (bad.length == 0) {
+            return ifValid.get();
+        }
+        return new StoreAnswer.Corrupt(
+                Arrays.stream(bad).mapToLong(i -> blockOf.applyAsLong(i)).toArray(),
+                Arrays.stream(bad).mapToLong(read::seq).toArray());
+    }
+
+    private final class ReadTask implements IoTask {
+
+        private final BlockRead read;
+        private final Supplier<StoreAnswer> answer;
+        private final Consumer<StoreAnswer> reply;
+        private boolean answered;
+
+        ReadTask(BlockRead read, Supplier<StoreAnswer> answer, Consumer<StoreAnswer> reply) {
+            this.read = read;
+            this.answer = answer;
+            this.reply = reply;
+            device.segments.pin(read.locations());
+        }
+
+        /** Answers from where it ran: there is no need to pass by the device's thread first. */
+        @Override
+        public void run() throws IOException {
+            read.run();
+            StoreAnswer found = answer.get();
+            answered = true;
+            reply.accept(found);
+        }
+
+        @Override
+        public void done() {
+            device.segments.unpin(read.locations());
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return true;
+        }
+
+        @Override
+        public void failed(StoreAnswer.Failed failure) {
+            device.segments.unpin(read.locations());
+            if (!answered) {
+                reply.accept(failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,367 @@
+package io.ashlar.dataplane.store.log.state;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
+import io.ashlar.dataplane.store.file.ByteSource;
+import io.ashlar.dataplane.store.file.DeviceFile;
+import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the pages of a map lie in the log. A large device has millions of them, too many for a root
+ * that is replaced as a whole. So this lies in the log, too, in parts for 128 pages each, stored
+ * when they changed; the root names the parts. One is read when it is first needed, and then kept
+ * outside the heap: 32 MiB a TiB that was ever written. It is stored twice, for a bit that turned
+ * over would cost 128 MiB of blocks; against a sector that cannot be read that helps little.
+ */
+public final class MapIndex {
+
+    /** Pages that a part knows of. */
+    public static final int PAGES = 128;
+
+    /** How often a part is stored, one copy behind the other. */
+    static final int COPIES = 2;
+
+    private static final int ENTRY = 32;
+
+    /** A page as a part has it on disk: its number in the part, and its entry. */
+    private static final int STORED_ENTRY = Integer.BYTES + ENTRY;
+
+    /** What a page takes in the log for it. */
+    public static final int STORED_BYTES = COPIES * STORED_ENTRY;
+
+    private static final int CHANGES = 8;
+    private static final int NEWEST = 16;
+    private static final int CHECKSUM = 24;
+    private static final int CHANGES_CHECKSUM = 28;
+    private static final int AT_BITS = 44;
+    private static final long AT_MASK = (1L << AT_BITS) - 1;
+    private static final ValueLayout.OfLong U64 =
+            ValueLayout.JAVA_LONG.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final ValueLayout.OfInt U32 =
+            ValueLayout.JAVA_INT.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+    private final DeviceFile log;
+    private final Segments segments;
+    private final MapPageCache memory;
+    private final MapSeqLock stamp;
+    private @Nullable Part[] parts;
+    private int pages;
+    private int uncountedPages;
+
+    /** What is known of some pages; without entries as long as nobody needed them. */
+    private static final class Part {
+        @Nullable MemorySegment entries;
+        MapRoot.IndexPart stored;
+        boolean dirty;
+
+        Part(MapRoot.IndexPart stored) {
+            this.stored = stored;
+        }
+    }
+
+    MapIndex(int pages, Device device) {
+        this.log = device.log;
+        this.segments = device.segments;
+        this.memory = device.cache;
+        this.stamp = device.stamp;
+        this.pages = pages;
+        this.parts = new Part[Math.ceilDiv(pages, PAGES)];
+    }
+
+    /** Room for so many pages in all. */
+    void grow(int count) {
+        pages = count;
+        parts = Arrays.copyOf(parts, Math.ceilDiv(count, PAGES));
+    }
+
+    private static long offset(int page) {
+        return (long) (page % PAGES) * ENTRY;
+    }
+
+    /** Where a page is stored; null if it is not. */
+    public @Nullable StoredPage get(int page) {
+        Part part = parts[page / PAGES];
+        return part == null ? null : entry(entries(part), page);
+    }
+
+    private static @Nullable StoredPage entry(MemorySegment entries, int page) {
+        long at = offset(page);
+        long newest = entries.get(U64, at + NEWEST);
+        long whole = entries.get(U64, at);
+        long changes = entries.get(U64, at + CHANGES);
+        if (whole == 0 && newest == 0 && changes == 0) {
+            return null;
+        }
+        return new StoredPage(
+                whole,
+                entries.get(U32, at + CHECKSUM),
+                (changes & AT_MASK) << 3,
+                (int) (changes >>> AT_BITS),
+                entries.get(U32, at + CHANGES_CHECKSUM),
+                newest);
+    }
+
+    /** Whether a page is known not to be stored; from any thread, as {@link MapSeqLock} allows. */
+    boolean isAbsent(int page) {
+        @Nullable Part[] seen = parts;
+        Part part = page / PAGES < seen.length ? seen[page / PAGES] : null;
+        if (part == null) {
+            return true;
+        }
+        MemorySegment entries = part.entries;
+        return entries != null && entry(entries, page) == null;
+    }
+
+    /** Whether a stored page may hold a change above {@code after}: asks the disk for little. */
+    boolean mayHold(int page, long after) {
+        Part part = parts[page / PAGES];
+        if (part == null || (!part.dirty && part.stored.newest() <= after)) {
+            return false;
+        }
+        StoredPage stored = entry(entries(part), page);
+        return stored != null && stored.newest() > after;
+    }
+
+    /** Notes where a page is stored now, and that it is no longer where it was. */
+    void put(int page, StoredPage now) {
+        Part part = parts[page / PAGES];
+        if (part == null) {
+            part = new Part(MapRoot.IndexPart.none(page / PAGES));
+            part.entries = memory.indexEntries();
+            parts[page / PAGES] = part;
+        }
+        MemorySegment entries = entries(part);
+        StoredPage before = entry(entries, page);
+        if (before != null) {
+            count(before, -1);
+        }
+        write(entries, page, now);
+        count(now, 1);
+        change(part);
+    }
+
+    private static void write(MemorySegment entries, int page, StoredPage now) {
+        long at = offset(page);
+        entries.set(U64, at, now.at());
+        entries.set(U64, at + CHANGES, (long) now.changed() << AT_BITS | now.changesAt() >>> 3);
+        entries.set(U64, at + NEWEST, now.newest());
+        entries.set(U32, at + CHECKSUM, now.checksum());
+        entries.set(U32, at + CHANGES_CHECKSUM, now.changesChecksum());
+    }
+
+    private void count(StoredPage page, int sign) {
+        segments.countMap(page.at(), sign * Blocks.SIZE);
+        segments.countMap(page.changesAt(), sign * MapPage.changesBytes(page.changed()));
+    }
+
+    private void change(Part part) {
+        memory.indexChanged(part.dirty ? 0 : 1);
+        part.dirty = true;
+    }
+
+    /** A part of which no copy is whole is not guessed at: whatever it may have known is lost. */
+    private MemorySegment entries(Part part) {
+        MemorySegment present = part.entries;
+        if (present != null) {
+            return present;
+        }
+        MemorySegment entries = memory.indexEntries();
+        Optional<byte[]> bytes = read(part.stored);
+        if (bytes.isPresent()) {
+            fill(entries, bytes.get());
+        } else {
+            int first = part.stored.number() * PAGES;
+            int count = Math.min(PAGES, pages - first);
+            for (int page = first; page < first + count; page++) {
+                write(entries, page, StoredPage.LOST);
+            }
+            segments.countMapPages(count - part.stored.pages());
+            uncountedPages += count - part.stored.pages();
+            change(part);
+        }
+        stamp.beginWrite(); // whoever looks sees all of it or nothing
+        part.entries = entries;
+        stamp.endWrite();
+        return entries;
+    }
+
+    private static void fill(MemorySegment entries, byte[] stored) {
+        ByteBuffer numbers = ByteBuffer.wrap(stored).order(ByteOrder.LITTLE_ENDIAN);
+        for (int at = 0; at < stored.length; at += STORED_ENTRY) {
+            long to = offset(numbers.getInt(at));
+            MemorySegment.copy(stored, at + Integer.BYTES, entries, JAVA_BYTE, to, ENTRY);
+        }
+    }
+
+    private Optional<byte[]> read(MapRoot.IndexPart stored) {
+        memory.fetched();
+        IOException failure = null;
+        for (int copy = 0; copy < COPIES; copy++) {
+            try {
+                Optional<byte[]> bytes = copy(log, stored, copy);
+                if (bytes.isPresent()) {
+                    return bytes;
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) { // it may yet be read
+            throw new UncheckedIOException("index of a map, part " + stored.number(), failure);
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<byte[]> copy(ByteSource from, MapRoot.IndexPart stored, int copy)
+            throws IOException {
+        int length = stored.pages() * STORED_ENTRY;
+        long at = stored.at() + (long) copy * length;
+        return StoredPage.bytes(from, at, length, stored.checksum());
+    }
+
+    /** Whether all copies of a part are whole. */
+    public static boolean isIntact(ByteSource from, MapRoot.IndexPart stored) throws IOException {
+        for (int copy = 0; copy < COPIES; copy++) {
+            if (copy(from, stored, copy).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The parts that differ from what is stored. */
+    public List<Integer> dirtyParts() {
+        List<Integer> dirty = new ArrayList<>();
+        for (int i = 0; i < parts.length; i++) {
+            Part part = parts[i];
+            if (part != null && part.dirty) {
+                dirty.add(i);
+            }
+        }
+        return dirty;
+    }
+
+    /** A part as it is to be stored: its pages in order, and all of that again. */
+    public byte[] toBytes(int number) {
+        Part part = parts[number];
+        if (part == null) {
+            return LogRecord.NO_BODY;
+        }
+        MemorySegment entries = entries(part);
+        ByteBuffer bytes = ByteBuffer.allocate(PAGES * STORED_ENTRY).order(ByteOrder.LITTLE_ENDIAN);
+        for (int page = 0; page < PAGES; page++) {
+            if (entry(entries, page) != null) {
+                bytes.putInt(page).put(entries.asSlice(offset(page), ENTRY).toArray(JAVA_BYTE));
+            }
+        }
+        int length = bytes.position();
+        byte[] copies = Arrays.copyOf(bytes.array(), COPIES * length);
+        System.arraycopy(copies, 0, copies, length, length);
+        return copies;
+    }
+
+    /** Notes that a part was stored as it is now, and where {@link #toBytes} begins. */
+    public void stored(int number, long at, byte[] bytes) {
+        Part part = parts[number];
+        if (part == null) {
+            return;
+        }
+        long newest = 0;
+        for (int page = 0; page < PAGES; page++) {
+            StoredPage stored = entry(entries(part), page);
+            newest = stored == null ? newest : Math.max(newest, stored.newest());
+        }
+        int length = bytes.length / COPIES;
+        int checksum = Checksum.of(bytes, 0, length);
+        count(part.stored, -1);
+        part.stored = new MapRoot.IndexPart(number, length / STORED_ENTRY, at, checksum, newest);
+        count(part.stored, 1);
+        part.dirty = false;
+        memory.indexChanged(-1);
+    }
+
+    private void count(MapRoot.IndexPart part, int sign) {
+        segments.countMap(part.at(), sign * part.pages() * STORED_BYTES);
+    }
+
+    /** Whether a part differs from what is stored. */
+    public boolean isDirty(int number) {
+        Part part = parts[number];
+        return part != null && part.dirty;
+    }
+
+    /** Where a part was stored last; null if it never was. */
+    public MapRoot.@Nullable IndexPart part(int number) {
+        Part part = parts[number];
+        return part == null || part.stored.at() == 0 ? null : part.stored;
+    }
+
+    /** A part is to be stored anew though nothing in it changed. */
+    public void touch(int number) {
+        Part part = parts[number];
+        if (part != null) {
+            MemorySegment _ = entries(part);
+            change(part);
+        }
+    }
+
+    /** All parts as they were stored last. */
+    public List<MapRoot.IndexPart> list() {
+        List<MapRoot.IndexPart> list = new ArrayList<>();
+        for (Part part : parts) {
+            if (part != null) {
+                list.add(part.stored);
+            }
+        }
+        return list;
+    }
+
+    /** Begins with a part that a root names, whose space is counted there. */
+    void restore(MapRoot.IndexPart stored) {
+        parts[stored.number()] = new Part(stored);
+        segments.countMapPages(stored.pages());
+    }
+
+    /** A page is stored no more. */
+    void remove(int page) {
+        Part part = parts[page / PAGES];
+        StoredPage before = part == null ? null : entry(entries(part), page);
+        if (part != null && before != null) {
+            count(before, -1);
+            entries(part).asSlice(offset(page), ENTRY).fill((byte) 0);
+            change(part);
+        }
+    }
+
+    /** How many pages there may be beside those that were counted, for a part was damaged. */
+    int uncountedPages() {
+        return uncountedPages;
+    }
+
+    /** Gives up the parts; every page was removed. */
+    void clear() {
+        for (int i = 0; i < parts.length; i++) {
+            Part part = parts[i];
+            parts[i] = null;
+            if (part != null) {
+                count(part.stored, -1);
+                memory.indexChanged(part.dirty ? -1 : 0);
+                memory.releaseIndex(entries(part));
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.ashlar.dataplane.store.log.state;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.store.StoreAnswer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One mirror, as those see it who submit: whether it is there, and which of its pages have changes
+ * under way, so that no read overtakes one. Any thread.
+ */
+public final class PendingChanges {
+
+    /** Pages share a count when their numbers differ by a multiple of this. */
+    private static final int COUNTS = 64;
+
+    /** The count of changes to the whole. */
+    private static final int ENTIRE_MIRROR = COUNTS;
+
+    private final AtomicIntegerArray inFlight = new AtomicIntegerArray(COUNTS + 1);
+    private final AtomicInteger readers = new AtomicInteger();
+    private volatile @Nullable MirrorState mirror;
+
+    void mirror(@Nullable MirrorState now) {
+        mirror = now;
+    }
+
+    public @Nullable MirrorState mirror() {
+        return mirror;
+    }
+
+    /** The device is not closed before {@link #leave}. */
+    public void enter() {
+        readers.incrementAndGet();
+    }
+
+    public void leave() {
+        readers.decrementAndGet();
+    }
+
+    boolean hasReaders() {
+        return readers.get() > 0;
+    }
+
+    /** Counts a change of the whole mirror until it is answered. */
+    Consumer<StoreAnswer> counted(Consumer<StoreAnswer> reply) {
+        return counted(ENTIRE_MIRROR, ENTIRE_MIRROR, reply);
+    }
+
+    /** Counts a record until it is answered. */
+    Consumer<StoreAnswer> counted(JournalRecord record, Consumer<StoreAnswer> reply) {
+        return switch (record) {
+            case JournalRecord.Write write -> counted(write.change().range(), reply);
+            case JournalRecord.ResyncStart _ -> counted(reply);
+            case JournalRecord.CopyPage copy -> {
+                int count = copy.image().page() % COUNTS;
+                yield counted(count, count, reply);
+            }
+            case JournalRecord.Repair repair -> counted(new BlockRange(repair.block(), 1), reply);
+        };
+    }
+
+    private Consumer<StoreAnswer> counted(BlockRange range, Consumer<StoreAnswer> reply) {
+        long first = range.first() / Blocks.PER_PAGE;
+        long last = (range.end() - 1) / Blocks.PER_PAGE;
+        boolean wraps = last - first >= COUNTS || first % COUNTS > last % COUNTS;
+        return wraps
+                ? counted(reply)
+                : counted((int) (first % COUNTS), (int) (last % COUNTS), reply);
+    }
+
+    /** Answered last: who hears of a change may read it at once. */
+    private Consumer<StoreAnswer> counted(int from, int to, Consumer<StoreAnswer> reply) {
+        add(from, to, 1);
+        return answer -> {
+            add(from, to, -1);
+            reply.accept(answer);
+        };
+    }
+
+    private void add(int from, int to, int change) {
+        for (int i = from; i <= to; i++) {
+            inFlight.addAndGet(i, change);
+        }
+    }
+
+    /** Whether every change of these blocks that was submitted is answered. */
+    public boolean settled(BlockRange range) {
+        long last = (range.end() - 1) / Blocks.PER_PAGE;
+        for (long page = range.first() / Blocks.PER_PAGE; page <= last; page++) {
+            if (inFlight.get((int) (page % COUNTS)) > 0) {
+                return false;
+            }
+        }
+        return inFlight.get(ENTIRE_MIRROR) == 0;
+    }
+}

@@ -1,0 +1,12 @@
+/**
+ * Scheduling primitives of a device: the device thread's queue, I/O tasks that run on other
+ * threads, and long scans that run in steps between requests.
+ *
+ * <p>This is the lowest layer of the log store. It knows nothing about the disk format.
+ */
+@Internal
+@NullMarked
+package io.ashlar.dataplane.store.log.task;
+
+import io.ashlar.common.api.Internal;
+import org.jspecify.annotations.NullMarked;

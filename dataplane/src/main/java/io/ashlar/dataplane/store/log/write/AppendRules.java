@@ -1,0 +1,123 @@
+package io.ashlar.dataplane.store.log.write;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.BlockSet;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.dataplane.journal.Change;
+import io.ashlar.dataplane.journal.JournalRecord;
+import io.ashlar.dataplane.journal.PageImage;
+import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import java.util.Optional;
+
+/**
+ * What a journal takes: the rules of {@link JournalRecord}, checked before anything is appended.
+ */
+public final class AppendRules {
+
+    private AppendRules() {}
+
+    /** Why a record may not be appended to this mirror's journal. */
+    public static Optional<String> rejection(MirrorState mirror, JournalRecord record) {
+        boolean good =
+                switch (record) {
+                    case JournalRecord.Write w ->
+                            mirror.contains(w.change().range())
+                                    && w.position().seq() == mirror.last.seq() + 1
+                                    && w.position().seq() <= MapPage.MAX_SEQ;
+                    case JournalRecord.ResyncStart r ->
+                            r.start().seq() >= 0
+                                    && r.start().seq() <= MapPage.MAX_SEQ
+                                    && r.stale().pages().stream()
+                                            .allMatch(page -> page < mirror.map.pages());
+                    case JournalRecord.CopyPage(PageImage image) -> fits(mirror, image);
+                    case JournalRecord.Repair r ->
+                            r.block() < mirror.row.label().extentBlocks()
+                                    && r.payload().blocks() == 1;
+                };
+        return good
+                ? Optional.empty()
+                : Optional.of(
+                        name(record)
+                                + " does not fit mirror "
+                                + mirror.row.id()
+                                + ", whose last change is "
+                                + mirror.last);
+    }
+
+    private static boolean fits(MirrorState mirror, PageImage image) {
+        for (int i = 0; i < image.indexes().length; i++) {
+            if (image.seqs()[i] < 0
+                    || image.seqs()[i] > MapPage.MAX_SEQ
+                    || image.indexes()[i] >= Blocks.PER_PAGE
+                    || !mirror.contains(new BlockRange(image.block(i), 1))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String name(JournalRecord record) {
+        return switch (record) {
+            case JournalRecord.Write(var position, var change, long _) ->
+                    "change " + position + " of " + change.range();
+            case JournalRecord.ResyncStart(var start, var _, var _) -> "resync start at " + start;
+            case JournalRecord.CopyPage(PageImage image) -> "copy of page " + image.page();
+            case JournalRecord.Repair(long block, long seq, var _) ->
+                    "repair of block " + block + " as of change " + seq;
+        };
+    }
+
+    /** Pages that old versions may take because of a record that brings snapshots. */
+    public static int pagesToReserve(MirrorState mirror, JournalRecord record) {
+        boolean addsSnapshots =
+                switch (record) {
+                    case JournalRecord.Write write -> write.change() instanceof Change.Snapshot;
+                    case JournalRecord.ResyncStart start ->
+                            !mirror.versions
+                                    .cuts()
+                                    .containsAll(
+                                            start.cutsFor(mirror.last, mirror.versions.cuts()));
+                    case JournalRecord.CopyPage _, JournalRecord.Repair _ -> false;
+                };
+        return addsSnapshots ? mirror.versions.cost() : 0;
+    }
+
+    /**
+     * Bytes of the blocks that a record makes live, or may. Of a change all count, for what it
+     * replaces stays until the change is on every mirror; a copy takes the place of what it
+     * replaces.
+     *
+     * @param padded length of the record
+     */
+    public static long liveBytesAdded(MirrorState mirror, JournalRecord record, long padded) {
+        if (!(record instanceof JournalRecord.CopyPage(PageImage image))) {
+            return padded;
+        }
+        int more = image.data().blocks();
+        for (BlockMap map : mirror.versions.maps()) {
+            MapPage page = map.page(image.page());
+            for (int index : BlockSet.indexes(image.mask())) {
+                more -= page.at(index) == 0 ? 0 : 1;
+            }
+        }
+        boolean page = mirror.map.page(image.page()) == mirror.map.empty();
+        if (more > 0 && page && !mirror.versions.cuts().isEmpty()) {
+            more++; // for old versions, see SnapshotVersions.copied
+        }
+        return Math.max(0, (long) more << Blocks.SHIFT);
+    }
+
+    /** Whether a record comes too late to mean anything: a repair of a block written since. */
+    public static boolean superseded(MirrorState mirror, JournalRecord record) {
+        if (record instanceof JournalRecord.Repair(long block, long seq, var _)) {
+            MapPage page = mirror.map.pageOf(block);
+            int index = BlockMap.indexOf(block);
+            byte kind = page.kind(index);
+            return page.seq(index) != seq || (kind != BlockEntry.DATA && kind != BlockEntry.LOST);
+        }
+        return false;
+    }
+}

@@ -1,0 +1,187 @@
+package io.ashlar.dataplane.store.log.write;
+
+import io.ashlar.common.block.Checksum;
+import io.ashlar.dataplane.journal.Position;
+import io.ashlar.dataplane.store.log.format.LogPosition;
+import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.MapRoot;
+import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.RecordType;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.Device;
+import io.ashlar.dataplane.store.log.state.MapIndex;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Stores the maps as they are at one position of the log, a little at a time, while changes go on.
+ *
+ * <p>Crash order: 1. every page that was dirty at the position is appended to the log, at the
+ * latest just before it changes; 2. the parts of the indexes that say where; 3. the log is synced;
+ * 4. the root that names those is replaced; 5. segments that only the old root needed become free.
+ * A crash before 4 leaves the old root, and all that it needs.
+ */
+public final class Checkpoint {
+
+    private final Device device;
+    private final LogTail tail;
+    private final Durability durability;
+
+    private final List<Subject> subjects = new ArrayList<>();
+    private final ArrayDeque<MapPage> pages = new ArrayDeque<>();
+    private final ArrayDeque<Part> parts = new ArrayDeque<>();
+    private LogPosition position = LogPosition.START;
+    private int[] live = {};
+    private boolean running;
+    private boolean indexing;
+    private boolean rooting;
+
+    /** A mirror as it was at the position, but for its maps, which are yet to be stored. */
+    private record Subject(MapRoot.MirrorImage image, List<BlockMap> maps) {}
+
+    /** A part of the index of a map. */
+    private record Part(BlockMap map, int number) {}
+
+    public Checkpoint(Device device, LogTail tail, Durability durability) {
+        this.device = device;
+        this.tail = tail;
+        this.durability = durability;
+    }
+
+    public boolean running() {
+        return running;
+    }
+
+    /** Whether something waits to be stored: until then no map is given up. */
+    public boolean storing() {
+        return running && !rooting;
+    }
+
+    /** Begins one of the state as it is now. */
+    public void begin() {
+        running = true;
+        position = tail.position();
+        live = device.segments.liveBlocks();
+        for (MirrorState mirror : device.mirrors.values()) {
+            subjects.add(new Subject(mirror.image(), List.copyOf(mirror.versions.maps())));
+        }
+        for (BlockMap map : device.dropped) {
+            // Its blocks count as live until they are given up, after a crash, too.
+            subjects.add(new Subject(MapRoot.MirrorImage.dropped(map.owner()), List.of(map)));
+        }
+        for (MapPage page : device.cache.takeChanged()) {
+            if (page.dirty() && !page.pending()) {
+                page.pending(true);
+                pages.add(page);
+            }
+        }
+    }
+
+    /** Stores some of what waits; hands the root over when nothing is left. */
+    public void step(int count) throws IOException {
+        int left = count;
+        for (; left > 0 && !pages.isEmpty(); left--) {
+            store(pages.remove());
+        }
+        if (pages.isEmpty() && !indexing) {
+            indexing = true;
+            for (Subject subject : subjects) {
+                for (BlockMap map : subject.maps) {
+                    map.index().dirtyParts().forEach(part -> parts.add(new Part(map, part)));
+                }
+            }
+        }
+        for (; left > 0 && !parts.isEmpty(); left--) {
+            store(parts.remove());
+        }
+        if (indexing && parts.isEmpty()) {
+            rooting = true;
+            MapRoot root = root();
+            durability.root(root, () -> finished(root));
+        }
+    }
+
+    /** Must come before a record of this mirror is appended: stores the pages that it changes. */
+    void prepare(MirrorState mirror, LogRecord record) throws IOException {
+        if (!storing()) {
+            return;
+        }
+        for (int number : record.changedPages()) {
+            for (BlockMap map : mirror.versions.maps()) {
+                MapPage page = map.loaded(number);
+                if (page != null) {
+                    store(page);
+                }
+            }
+        }
+    }
+
+    private void store(MapPage page) throws IOException {
+        if (!page.pending()) {
+            return; // it was, when it was about to change
+        }
+        BlockMap map = page.map();
+        if (map.changesSuffice(page)) {
+            byte[] changes = page.changes();
+            int sum = Checksum.of(changes, 0, changes.length);
+            int count = page.changed();
+            long at = append(map, RecordType.MAP_CHANGES, page.number(), count, changes, sum);
+            map.storedChanges(page, at, sum);
+        } else {
+            byte[] bytes = page.toBytes();
+            int sum = Checksum.ofBlock(bytes, 0);
+            long at = append(map, RecordType.MAP_PAGE, page.number(), 1, bytes, sum);
+            map.storedWhole(page, at, sum);
+        }
+    }
+
+    private void store(Part part) throws IOException {
+        MapIndex index = part.map.index();
+        byte[] bytes = index.toBytes(part.number);
+        int sum = Checksum.of(bytes, 0, bytes.length);
+        int count = bytes.length / MapIndex.STORED_BYTES;
+        long at = append(part.map, RecordType.MAP_INDEX, part.number, count, bytes, sum);
+        index.stored(part.number, at, bytes);
+    }
+
+    /** Returns where the payload begins, of which {@code sum} is the checksum. */
+    private long append(
+            BlockMap map, RecordType type, int number, int count, byte[] payload, int sum)
+            throws IOException {
+        byte[] body = LogRecord.checksumBody(sum);
+        LogRecord record =
+                new LogRecord(
+                        type,
+                        false,
+                        map.owner(),
+                        Position.START,
+                        number,
+                        count,
+                        0,
+                        map.layer(),
+                        body);
+        return tail.append(record, payload) + RecordFrame.payloadOffset(body.length);
+    }
+
+    private MapRoot root() {
+        List<MapRoot.MirrorImage> images = new ArrayList<>();
+        for (Subject subject : subjects) {
+            images.add(
+                    subject.image.with(
+                            subject.maps.stream().map(map -> map.index().list()).toList()));
+        }
+        return new MapRoot(position, device.segments.uses(live), images);
+    }
+
+    private void finished(MapRoot root) {
+        device.segments.checkpointed(root);
+        subjects.clear();
+        running = false;
+        indexing = false;
+        rooting = false;
+    }
+}

@@ -1,0 +1,221 @@
+package io.ashlar.dataplane.store.log.write;
+
+import io.ashlar.common.block.BlockRange;
+import io.ashlar.common.block.Blocks;
+import io.ashlar.common.block.Checksum;
+import io.ashlar.common.id.SnapshotId;
+import io.ashlar.dataplane.journal.Cut;
+import io.ashlar.dataplane.store.log.format.BlockEntry;
+import io.ashlar.dataplane.store.log.format.LogRecord;
+import io.ashlar.dataplane.store.log.format.RecordFrame;
+import io.ashlar.dataplane.store.log.format.SnapshotPointsBody;
+import io.ashlar.dataplane.store.log.format.StaleBody;
+import io.ashlar.dataplane.store.log.state.BlockMap;
+import io.ashlar.dataplane.store.log.state.MapIndex;
+import io.ashlar.dataplane.store.log.state.MapPage;
+import io.ashlar.dataplane.store.log.state.MirrorState;
+import io.ashlar.dataplane.store.log.state.TailIndex;
+import java.nio.ByteBuffer;
+
+/**
+ * The one way in which a mirror's state changes: a record that lies at a place in the log is
+ * applied. The same code runs when the record is appended and when recovery finds it again.
+ */
+public final class Replay {
+
+    private Replay() {}
+
+    /** Applies a record of this mirror that begins at byte {@code at} of the log. */
+    public static void apply(MirrorState mirror, LogRecord record, long at) {
+        long payloadAt = at + RecordFrame.payloadOffset(record.body().length);
+        switch (record.type()) {
+            case WRITE -> write(mirror, record, at, payloadAt);
+            case ZERO -> zero(mirror, record, at);
+            case COPY -> copy(mirror, record, payloadAt);
+            case RELOCATE -> relocate(mirror, record, payloadAt);
+            case RESYNC -> resync(mirror, record);
+            case REPAIR -> repair(mirror, record, payloadAt);
+            case TAIL -> moveTail(mirror, record, at, payloadAt);
+            case MAP_PAGE -> stored(mirror, record, payloadAt);
+            case MAP_CHANGES -> storedChanges(mirror, record, payloadAt);
+            case MAP_INDEX -> storedIndex(mirror, record, payloadAt);
+            case CUT -> cut(mirror, record, at);
+            case KEEP ->
+                    mirror.versions.retainOnly(
+                            SnapshotPointsBody.decode(record.fields(), record.blocks()), 0);
+        }
+    }
+
+    private static void write(MirrorState mirror, LogRecord record, long at, long payloadAt) {
+        ByteBuffer checksums = record.fields();
+        for (int i = 0; i < record.blocks(); i++) {
+            mirror.versions.keep(record.first() + i);
+            mirror.map.put(
+                    record.first() + i,
+                    BlockEntry.DATA,
+                    record.position().seq(),
+                    payloadAt + ((long) i << Blocks.SHIFT),
+                    checksums.getInt());
+        }
+        changed(mirror, record, at);
+    }
+
+    private static void zero(MirrorState mirror, LogRecord record, long at) {
+        byte kind = record.trim() ? BlockEntry.HOLE : BlockEntry.ZERO;
+        for (int i = 0; i < record.blocks(); i++) {
+            mirror.versions.keep(record.first() + i);
+            mirror.map.put(record.first() + i, kind, record.position().seq(), 0, 0);
+        }
+        changed(mirror, record, at);
+    }
+
+    private static void cut(MirrorState mirror, LogRecord record, long at) {
+        mirror.versions.add(
+                new Cut(new SnapshotId(record.first()), record.position()), record.layer());
+        sequenced(mirror, record, at);
+    }
+
+    /** A write does not bring what snapshots need of a stale block: only a copy does. */
+    private static void changed(MirrorState mirror, LogRecord record, long at) {
+        if (mirror.versions.cuts().isEmpty()) {
+            mirror.stale.remove(new BlockRange(record.first(), record.blocks()));
+        }
+        sequenced(mirror, record, at);
+    }
+
+    private static void sequenced(MirrorState mirror, LogRecord record, long at) {
+        mirror.last = record.position();
+        mirror.tail.add(record.position().seq(), entry(record, at));
+        mirror.floor = Math.max(mirror.floor, record.floor());
+        mirror.tail.prune(mirror.floor);
+    }
+
+    private static long entry(LogRecord record, long at) {
+        return TailIndex.entry(at, record.body().length / Integer.BYTES);
+    }
+
+    /** The last of a block's versions is what it holds, those before are for snapshots. */
+    private static void copy(MirrorState mirror, LogRecord record, long payloadAt) {
+        if (record.blocks() == 0) {
+            return;
+        }
+        int pages = mirror.map.used();
+        ByteBuffer body = record.fields();
+        long base = record.first() * Blocks.PER_PAGE;
+        long next = payloadAt;
+        BlockEntry entry = BlockEntry.read(body);
+        int before = -1;
+        for (int left = record.blocks(); left > 0; left--) {
+            long block = base + entry.index();
+            if (entry.index() != before) {
+                mirror.versions.forget(block);
+            }
+            BlockEntry version = entry;
+            long at = version.kind() == BlockEntry.DATA ? next : 0;
+            entry = left > 1 ? BlockEntry.read(body) : entry;
+            if (left > 1 && entry.index() == version.index()) {
+                mirror.versions.copy(block, version, at, entry.seq());
+            } else {
+                mirror.map.put(block, version.kind(), version.seq(), at, version.checksum());
+                mirror.stale.remove(new BlockRange(block, 1));
+            }
+            next += at == 0 ? 0 : Blocks.SIZE;
+            before = version.index();
+        }
+        mirror.versions.copied(mirror.map.used() - pages);
+    }
+
+    private static void relocate(MirrorState mirror, LogRecord record, long payloadAt) {
+        ByteBuffer body = record.fields();
+        long next = payloadAt;
+        for (int i = 0; i < record.blocks(); i++) {
+            BlockEntry entry = BlockEntry.read(body);
+            boolean data = entry.kind() == BlockEntry.DATA;
+            mirror.move(
+                    record.first() * Blocks.PER_PAGE + entry.index(),
+                    entry.kind(),
+                    entry.seq(),
+                    data ? next : 0,
+                    entry.checksum());
+            next += data ? Blocks.SIZE : 0;
+        }
+    }
+
+    /**
+     * A checkpoint stored the page as it is at this place of the log. If that never ended, because
+     * the process did, the next need not store it again, and finds space for the others.
+     */
+    private static void stored(MirrorState mirror, LogRecord record, long payloadAt) {
+        BlockMap map = mirror.versions.map(record.layer());
+        MapPage page = map == null ? null : map.loaded((int) record.first());
+        if (map == null || page == null || !page.dirty()) {
+            return;
+        }
+        if (isPayload(record, page.toBytes())) {
+            map.storedWhole(page, payloadAt, record.fields().getInt());
+        }
+    }
+
+    /** The same for what changed of a page since it was stored whole. */
+    private static void storedChanges(MirrorState mirror, LogRecord record, long payloadAt) {
+        BlockMap map = mirror.versions.map(record.layer());
+        MapPage page = map == null ? null : map.loaded((int) record.first());
+        if (map == null || page == null || !page.dirty() || !map.changesSuffice(page)) {
+            return;
+        }
+        if (isPayload(record, page.changes()) && page.changed() == record.blocks()) {
+            map.storedChanges(page, payloadAt, record.fields().getInt());
+        }
+    }
+
+    /** And for a part of the index. */
+    private static void storedIndex(MirrorState mirror, LogRecord record, long payloadAt) {
+        BlockMap map = mirror.versions.map(record.layer());
+        if (map == null) {
+            return;
+        }
+        MapIndex index = map.index();
+        int part = (int) record.first();
+        byte[] bytes = index.isDirty(part) ? index.toBytes(part) : LogRecord.NO_BODY;
+        if (bytes.length > 0 && isPayload(record, bytes)) {
+            index.stored(part, payloadAt, bytes);
+        }
+    }
+
+    /** Whether a record of a map, whose body is a checksum, has these bytes. */
+    private static boolean isPayload(LogRecord record, byte[] bytes) {
+        return record.fields().getInt() == Checksum.of(bytes, 0, bytes.length);
+    }
+
+    private static void resync(MirrorState mirror, LogRecord record) {
+        mirror.last = record.position();
+        ByteBuffer body = record.fields();
+        int cuts = Math.max(0, record.blocks() - 1);
+        int staleBytes = body.limit() - cuts * SnapshotPointsBody.CUT_BYTES;
+        mirror.stale = StaleBody.decode(body.slice(0, staleBytes).order(body.order()));
+        if (record.blocks() > 0) {
+            mirror.versions.retainOnly(
+                    SnapshotPointsBody.decode(body.position(staleBytes), cuts), record.layer());
+        }
+        // What it held before is no history that anyone could be rolled forward with.
+        mirror.tail.restart(record.position().seq() + 1);
+        mirror.floor = record.position().seq();
+    }
+
+    private static void repair(MirrorState mirror, LogRecord record, long payloadAt) {
+        int checksum = record.fields().getInt();
+        mirror.versions.keepUnsure(record.first());
+        mirror.map.put(
+                record.first(), BlockEntry.DATA, record.position().seq(), payloadAt, checksum);
+    }
+
+    private static void moveTail(MirrorState mirror, LogRecord record, long at, long payloadAt) {
+        long seq = record.position().seq();
+        mirror.tail.move(seq, entry(record, at));
+        ByteBuffer checksums = record.fields();
+        for (int i = 0; checksums.hasRemaining(); i++) {
+            long to = payloadAt + ((long) i << Blocks.SHIFT);
+            mirror.versions.move(record.first() + i, BlockEntry.DATA, seq, to, checksums.getInt());
+        }
+    }
+}
