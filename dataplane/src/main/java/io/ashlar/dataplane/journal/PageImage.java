@@ -55,7 +55,8 @@ public record PageImage(int page, int[] indexes, long[] seqs, byte[] kinds, Payl
         for (int i = 0; i < kinds.length; i++) {
             boolean last = i + 1 == kinds.length || indexes[i + 1] != indexes[i];
             if (kinds[i] == ABSENT || (kinds[i] >= LOST && last)) {
-                throw new IllegalArgumentException("an image of no block of page " + page);
+                throw new IllegalArgumentException(
+                        "invalid block kind in the image of page " + page);
             }
         }
     }

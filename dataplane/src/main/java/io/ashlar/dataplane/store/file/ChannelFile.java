@@ -90,7 +90,10 @@ final class ChannelFile implements DeviceFile {
                                         this::writeCached,
                                         System::nanoTime));
             } catch (IOException | LinkageError e) {
-                LOG.debug("{} is written through the page cache only: {}", path, Reason.of(e));
+                LOG.debug(
+                        "direct writes are unavailable for {}, using the page cache: {}",
+                        path,
+                        Reason.of(e));
             }
         }
         return directWriter.<WriteBehind>map(Uncached::new).orElse(WriteBehind.through(this));
@@ -179,7 +182,11 @@ final class ChannelFile implements DeviceFile {
         try {
             return new DirectReader(path);
         } catch (IOException e) {
-            LOG.warn("{} is scrubbed through the page cache: {}", path, Reason.of(e));
+            LOG.warn(
+                    "direct reads are unavailable for {}, so it is scrubbed through"
+                            + " the page cache: {}",
+                    path,
+                    Reason.of(e));
             return this;
         }
     }
@@ -190,7 +197,11 @@ final class ChannelFile implements DeviceFile {
             try {
                 cached = Optional.of(new CachedFile(path, length, this::isInFlight));
             } catch (IOException | LinkageError e) {
-                LOG.warn("{} is read by threads of the device only: {}", path, Reason.of(e));
+                LOG.warn(
+                        "non-blocking reads are unavailable for {}, so all reads use the"
+                                + " device's threads: {}",
+                        path,
+                        Reason.of(e));
             }
         }
         return cached.map(file -> file);

@@ -120,8 +120,8 @@ public final class DirectoryFiles implements DeviceFiles {
                 ErrorCode.IN_USE,
                 "device "
                         + directory
-                        + " is open in another process or twice in this one: stop that one, or"
-                        + " give this server another device");
+                        + " is open in another process, or is listed twice: stop the other"
+                        + " process, or give this server another device");
     }
 
     @Override

@@ -80,13 +80,13 @@ final class KernelQueue implements WriteQueue {
      */
     KernelQueue(Path path) throws IOException {
         if (!NativeFile.ARM && !NativeFile.X86) {
-            throw new IOException("the system calls of this processor are not known");
+            throw new IOException("Linux AIO is supported only on x86-64 and AArch64");
         }
         this.path = path;
         this.file = NativeFile.openToWriteDirect(path);
         try {
             if (!COHERENT.contains(file.fileSystem())) {
-                throw new IOException("its file system is none of ext4, XFS and btrfs");
+                throw new IOException("the file system is not ext4, XFS or btrfs");
             }
         } catch (IOException e) {
             file.close();
@@ -125,8 +125,8 @@ final class KernelQueue implements WriteQueue {
             } else if (!refused) {
                 refused = true;
                 LOG.warn(
-                        "{} is written through the page cache: io_setup: error {}; is"
-                                + " fs.aio-max-nr used up?",
+                        "direct writes are unavailable for {}, using the page cache:"
+                                + " io_setup failed with errno {}; check the limit fs.aio-max-nr",
                         path,
                         SystemCall.errno());
             }
@@ -144,7 +144,7 @@ final class KernelQueue implements WriteQueue {
         long timeout = wait ? 0 : noTime.address();
         long count = Call.GET_EVENTS.with(context, wait ? 1 : 0, DEPTH, events.address(), timeout);
         if (count < 0 && SystemCall.errno() != INTERRUPTED) {
-            throw NativeFile.failed("await writes of", path);
+            throw NativeFile.failed("io_getevents for", path);
         }
         for (long event = 0; event < count * EVENT_BYTES; event += EVENT_BYTES) {
             listener.ended(

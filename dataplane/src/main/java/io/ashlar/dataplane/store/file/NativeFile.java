@@ -134,7 +134,7 @@ final class NativeFile implements AutoCloseable {
                     SystemCall.STATX.call(
                             descriptor, nothing, AT_EMPTY_PATH, BLOCKS, found.address(), 0);
             if ((int) failed != 0) {
-                throw failed("look at", path);
+                throw failed("statx", path);
             }
             return found.get(JAVA_LONG, BLOCKS_AT) * BLOCK;
         }
@@ -163,7 +163,7 @@ final class NativeFile implements AutoCloseable {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
             if ((int) SystemCall.FSTATFS.call(descriptor, found.address()) != 0) {
-                throw failed("look at the file system of", path);
+                throw failed("fstatfs", path);
             }
             return found.get(JAVA_LONG, 0);
         }

@@ -48,7 +48,7 @@ final class Completions {
         try {
             answer.run();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("an answer of a device was not taken", e);
+            LOG.error("cannot deliver the result of a device request", e);
         }
     }
 }

@@ -64,7 +64,8 @@ final class DeviceCore {
 
     /** Whoever asked may ask again. */
     private static final StoreAnswer.Failed NO_MEMORY =
-            new StoreAnswer.Failed(ErrorCode.INVALID, "there is no memory for the answer now");
+            new StoreAnswer.Failed(
+                    ErrorCode.INVALID, "not enough memory for the result; try again");
 
     private final Device device;
     private final LogTail tail;
@@ -212,7 +213,10 @@ final class DeviceCore {
             }
         } catch (OutOfMemoryError e) {
             if (isReadOnly(pending.request)) {
-                LOG.error("device {}: a read is refused", device.superblock.device(), e);
+                LOG.error(
+                        "device {}: a read was refused for lack of memory",
+                        device.superblock.device(),
+                        e);
                 pending.reply.accept(NO_MEMORY);
                 return;
             }
@@ -302,7 +306,7 @@ final class DeviceCore {
                                             refuse(
                                                     reply,
                                                     ErrorCode.CORRUPT,
-                                                    "a part of the map is damaged"));
+                                                    "a part of the block map is damaged"));
                 }
             }
             case StoreRequest.ListSince list -> {
@@ -335,7 +339,7 @@ final class DeviceCore {
             refuse(
                     reply,
                     ErrorCode.WRONG_CLUSTER,
-                    "mirror " + id + " is of cluster " + label.cluster());
+                    "mirror " + id + " belongs to cluster " + label.cluster());
         } else if (present == null) {
             MirrorRow row = new MirrorRow(id, label, Standing.NEW, tail.number());
             MirrorState mirror = new MirrorState(row, device);
@@ -361,7 +365,7 @@ final class DeviceCore {
             refuse(
                     reply,
                     ErrorCode.INVALID,
-                    "mirror %s has %d blocks and is to have %d"
+                    "mirror %s has %d blocks and cannot shrink to %d"
                             .formatted(present.row.id(), has.extentBlocks(), label.extentBlocks()));
             return;
         }
@@ -370,7 +374,8 @@ final class DeviceCore {
             refuse(
                     reply,
                     ErrorCode.INVALID,
-                    "mirror %s is encrypted, and would lose its key".formatted(present.row.id()));
+                    "mirror %s is encrypted, and the new label has a different key or none"
+                            .formatted(present.row.id()));
             return;
         }
         if (!label.equals(has)) {
@@ -401,7 +406,7 @@ final class DeviceCore {
             refuse(
                     reply,
                     ErrorCode.FENCED,
-                    "accepted epoch would go back from "
+                    "the accepted epoch cannot decrease from "
                             + mirror.row.standing().accepted()
                             + " to "
                             + standing.accepted());
@@ -462,7 +467,10 @@ final class DeviceCore {
                 housekeeping.reclaiming() && pendingRecord.record().type() == RecordType.WRITE;
         boolean mustWait = admitted ? device.cache.full() : reclaiming;
         if (bytes > tail.maxRecordBytes()) {
-            refuse(reply, ErrorCode.INVALID, "a change of " + bytes + " bytes fits no segment");
+            refuse(
+                    reply,
+                    ErrorCode.INVALID,
+                    "a change of " + bytes + " bytes is too large for a log segment");
         } else if (mustWait) {
             parked.add(new Parked(mirror.row.id(), request, reply));
         } else if (!admitted) {
@@ -496,7 +504,7 @@ final class DeviceCore {
         if (mirror.contains(range)) {
             return true;
         }
-        refuse(reply, ErrorCode.INVALID, range + " is beyond mirror " + mirror.row.id());
+        refuse(reply, ErrorCode.INVALID, range + " is beyond the end of mirror " + mirror.row.id());
         return false;
     }
 
@@ -606,7 +614,10 @@ final class DeviceCore {
     /** An errand was tried. */
     void endWithError(IoTask task, Throwable cause) {
         if (cause instanceof OutOfMemoryError && task.isReadOnly() && failure.isEmpty()) {
-            LOG.error("device {}: a read is given up", device.superblock.device(), cause);
+            LOG.error(
+                    "device {}: a read was aborted for lack of memory",
+                    device.superblock.device(),
+                    cause);
             task.failed(NO_MEMORY);
             return;
         }
@@ -643,8 +654,8 @@ final class DeviceCore {
                 device.table.replace(device.table(false, true, 0).encode(), device.version);
             } catch (IOException | RuntimeException e) {
                 LOG.error(
-                        "device {} takes no note of its failure: let the machine restart before it"
-                                + " is used again",
+                        "device {}: cannot record its failure on disk; restart the"
+                                + " machine before using the device again",
                         device.superblock.device(),
                         e);
             }

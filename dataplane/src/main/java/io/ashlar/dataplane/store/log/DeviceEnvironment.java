@@ -23,7 +23,8 @@ record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
         PageCacheIdentity cacheIdentity = PageCacheIdentity.of(directory);
         if (cacheIdentity.mount().isEmpty()) {
             LOG.warn(
-                    "the file system of {} does not tell when it was mounted anew: after its failure, restart the machine",
+                    "cannot detect remounts of the file system of {}: if that file"
+                            + " system fails, restart the machine before using the device again",
                     directory);
         }
         return new DeviceEnvironment(cacheIdentity, random::nextLong);

@@ -117,7 +117,10 @@ public final class DeviceFormat {
         try {
             Files.deleteIfExists(directory.resolve(REPLACES));
         } catch (IOException e) {
-            LOG.warn("{} is to be deleted: {}", directory.resolve(REPLACES), Reason.of(e));
+            LOG.warn(
+                    "cannot delete {}; delete it by hand: {}",
+                    directory.resolve(REPLACES),
+                    Reason.of(e));
         }
     }
 
@@ -193,8 +196,8 @@ public final class DeviceFormat {
     private static void warnIfOvercommitted(long free, Path directory, ByteSize capacity) {
         if (capacity.bytes() > free) {
             LOG.warn(
-                    "device {} is to hold {} and its file system has {} free: see to it that it"
-                            + " never fills up",
+                    "device {} has a capacity of {}, but its file system has only {}"
+                            + " free: make sure that the file system does not fill up",
                     directory,
                     capacity,
                     new ByteSize(free));
@@ -220,8 +223,8 @@ public final class DeviceFormat {
                     ErrorCode.ALREADY_EXISTS,
                     "device "
                             + files.place()
-                            + " is formatted already: use it as it is, or remove its files first"
-                            + " if nothing on it is needed");
+                            + " is already formatted: use it as it is, or remove its files"
+                            + " first if its data is no longer needed");
         }
         Superblock superblock =
                 new Superblock(

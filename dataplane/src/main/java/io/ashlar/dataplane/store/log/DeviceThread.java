@@ -290,7 +290,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         try {
             core.close();
         } catch (IOException e) {
-            LOG.error("device {} was not closed in order", core.superblock().device(), e);
+            LOG.error("device {} was not closed cleanly", core.superblock().device(), e);
         }
     }
 

@@ -116,7 +116,7 @@ final class Recovery {
                             + superblock.cluster()
                             + ", not to "
                             + cluster
-                            + ": give it back to its cluster, or remove its files and format it");
+                            + ": use it in its own cluster, or remove its files and format it");
         }
         Recovery recovery =
                 new Recovery(
@@ -179,7 +179,7 @@ final class Recovery {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
                     files.place()
-                            + " is no Ashlar device: format it first, or is its disk mounted?");
+                            + " is no Ashlar device: is its disk mounted? If so, format it first");
         }
         try (TwinFile twin =
                 TwinFile.open(files, Superblock.NAME, Superblock.MAGIC, Superblock.VERSION)) {
@@ -196,8 +196,8 @@ final class Recovery {
                                         + files.place()
                                         + ": file "
                                         + name
-                                        + " is missing: restore it, or format a new device"
-                                        + " and let its mirrors be copied anew"));
+                                        + " is missing: restore it, or format a new device and let the"
+                                        + " cluster rebuild its mirrors"));
     }
 
     private Found replay() throws IOException {
@@ -230,8 +230,8 @@ final class Recovery {
                             + device.log.size()
                             + " bytes but had "
                             + mark.logBytes()
-                            + " when it was last synced: it was cut short; restore it, or format a"
-                            + " new device and let its mirrors be copied anew");
+                            + " when it was last synced: it was cut short; restore it, or"
+                            + " format a new device and let the cluster rebuild its mirrors");
         }
     }
 
@@ -310,15 +310,15 @@ final class Recovery {
     private void recordOutcome(Found found) throws IOException {
         if (found.lostSyncedRecords()) {
             LOG.warn(
-                    "device {}: its log ends at record {} but was synced through {}: all its"
-                            + " mirrors are suspect",
+                    "device {}: its log ends at record {} but was synced through {},"
+                            + " so data was lost: all its mirrors are marked suspect",
                     files.place(),
                     found.end.number(),
                     found.synced);
         } else if (found.lostQueuedRecords()) {
             LOG.warn(
-                    "device {}: its log ends at record {} but was written through {}: all its"
-                            + " mirrors are suspect",
+                    "device {}: its log ends at record {} but was written through {},"
+                            + " so a direct write was lost: all its mirrors are marked suspect",
                     files.place(),
                     found.end.number(),
                     found.queued.through());
@@ -358,7 +358,11 @@ final class Recovery {
 
     private void repair(TwinFile twin) throws IOException {
         if (twin.repair()) {
-            LOG.warn("device {}: one copy of {} was not whole, or behind", files.place(), twin);
+            LOG.warn(
+                    "device {}: one copy of the file '{}' was damaged or out of date,"
+                            + " and was repaired",
+                    files.place(),
+                    twin);
         }
     }
 }

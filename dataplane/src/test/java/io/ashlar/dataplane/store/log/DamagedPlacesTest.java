@@ -110,10 +110,10 @@ class DamagedPlacesTest {
                         + file
                         + "-a nor "
                         + file
-                        + "-b is whole (bad checksum, cut short, unreadable, or not of this kind);"
-                        + " if this is an Ashlar device, take the data off with 'ashlar device"
-                        + " export' where that still works, format a new one and let its mirrors be"
-                        + " copied anew",
+                        + "-b is intact (bad checksum, cut short, unreadable, or wrong file"
+                        + " type); if this is an Ashlar device, save its data with 'ashlar"
+                        + " device export' if that still works, then format a new device"
+                        + " and let the cluster rebuild its mirrors",
                 refusal.getMessage());
         assertEquals(before, disk.operations(), "something was changed");
     }

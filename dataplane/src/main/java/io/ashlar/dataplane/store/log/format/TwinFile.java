@@ -81,9 +81,8 @@ public final class TwinFile implements AutoCloseable {
                                                     + files.place()
                                                     + ": file "
                                                     + file
-                                                    + " is missing; restore it, or format a"
-                                                    + " new device and let its mirrors be"
-                                                    + " copied anew"));
+                                                    + " is missing; restore it, or format a new device and let the"
+                                                    + " cluster rebuild its mirrors"));
         }
         return new TwinFile(name, magic, version, copies, files.place());
     }
@@ -211,10 +210,10 @@ public final class TwinFile implements AutoCloseable {
                         + name
                         + "-a nor "
                         + name
-                        + "-b is whole (bad checksum, cut short, unreadable, or not of this kind);"
-                        + " if this is"
-                        + " an Ashlar device, take the data off with 'ashlar device export' where"
-                        + " that still works, format a new one and let its mirrors be copied anew");
+                        + "-b is intact (bad checksum, cut short, unreadable, or wrong file"
+                        + " type); if this is an Ashlar device, save its data with 'ashlar"
+                        + " device export' if that still works, then format a new device"
+                        + " and let the cluster rebuild its mirrors");
     }
 
     private StorageException wrongVersion(int written) {

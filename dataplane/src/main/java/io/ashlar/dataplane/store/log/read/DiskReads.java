@@ -136,7 +136,7 @@ public final class DiskReads implements AutoCloseable {
             try {
                 return one.begin();
             } catch (RuntimeException | OutOfMemoryError e) {
-                LOG.error("{}: a read is not begun", name, e);
+                LOG.error("{}: cannot start a read", name, e);
                 return false;
             }
         }
@@ -145,7 +145,7 @@ public final class DiskReads implements AutoCloseable {
             try {
                 one.finish();
             } catch (RuntimeException | OutOfMemoryError e) {
-                LOG.error("{}: a read is left to the device's thread", name, e);
+                LOG.error("{}: a read failed; the device thread will retry it", name, e);
             }
         }
 
@@ -178,7 +178,7 @@ public final class DiskReads implements AutoCloseable {
                 try {
                     one.answer();
                 } catch (RuntimeException | OutOfMemoryError e) {
-                    LOG.error("{}: nobody takes an answer", name, e);
+                    LOG.error("{}: cannot deliver the result of a read", name, e);
                 } finally {
                     outstanding.decrementAndGet();
                 }

@@ -95,13 +95,13 @@ final class PageScrub implements IoTask {
                 map.markForRewrite(page);
             }
             if (!partIntact && Objects.equals(part, part())) {
-                warn("part of the index", page / MapIndex.PAGES);
+                warn("index part", page / MapIndex.PAGES);
                 map.index().touch(page / MapIndex.PAGES);
             }
             if (map.layer() > 0 && !read.allValid()) {
                 LOG.warn(
-                        "device {}: {} blocks in page {} of mirror {} that only snapshots need are"
-                                + " damaged: other mirrors are asked for them",
+                        "device {}: {} blocks in page {} of mirror {} that only snapshots"
+                                + " need are damaged: they will be read from other mirrors",
                         device.superblock.device(),
                         read.bad().length,
                         page,
@@ -156,7 +156,8 @@ final class PageScrub implements IoTask {
 
     private void warn(String what, int number) {
         LOG.warn(
-                "device {}: {} {} of the map of mirror {} is damaged and is stored anew",
+                "device {}: {} {} of the block map of mirror {} is damaged on"
+                        + " disk and will be rewritten",
                 device.superblock.device(),
                 what,
                 number,

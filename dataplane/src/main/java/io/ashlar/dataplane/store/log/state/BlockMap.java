@@ -192,7 +192,7 @@ public final class BlockMap {
                 return page;
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("map page " + number, e);
+            throw new UncheckedIOException("cannot read block map page " + number, e);
         }
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
             long seq = highestSeq.applyAsLong((long) number * Blocks.PER_PAGE + i);

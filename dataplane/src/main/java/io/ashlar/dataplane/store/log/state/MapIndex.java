@@ -221,7 +221,8 @@ public final class MapIndex {
             }
         }
         if (failure != null) { // it may yet be read
-            throw new UncheckedIOException("index of a map, part " + stored.number(), failure);
+            throw new UncheckedIOException(
+                    "cannot read block map index part " + stored.number(), failure);
         }
         return Optional.empty();
     }

@@ -41,7 +41,7 @@ public final class AppendRules {
                 ? Optional.empty()
                 : Optional.of(
                         name(record)
-                                + " does not fit mirror "
+                                + " is not valid for mirror "
                                 + mirror.row.id()
                                 + ", whose last change is "
                                 + mirror.last);

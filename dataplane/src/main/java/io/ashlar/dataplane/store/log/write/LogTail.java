@@ -186,7 +186,8 @@ public final class LogTail {
             buffer = memory.awaitWhole();
         }
         if (padded > remainingBytes()) {
-            throw new IllegalStateException("a record of " + padded + " bytes fits no segment");
+            throw new IllegalStateException(
+                    "a record of " + padded + " bytes is too large for a log segment");
         }
         long at = end();
         unwritten = bufferAt; // before a map says that something lies there
