@@ -40,8 +40,12 @@ class PagesTest {
 
     private static final Pattern ASHLAR = Pattern.compile("(?:^|[\\s/=(])ashlar( .*)");
     private static final Pattern OPTION = Pattern.compile("(?<!\\S)(--[a-z][a-z-]+)");
+
+    /** A path in the repository. "ops/sec" is a unit in qemu-io's output. */
     private static final Pattern FILE =
-            Pattern.compile("(?<!\\S)((?:ops|dataplane|metadata|common|\\.ci)/[\\w./-]+)");
+            Pattern.compile(
+                    "(?<!\\S)(?!ops/sec\\))((?:ops|dataplane|metadata|common|\\.ci)/[\\w./-]+)");
+
     private static final Pattern CLASS = Pattern.compile("([A-Z][a-z]+[A-Z]\\w*)(?:[.#]\\w+)?");
 
     /** A comment's reference to a page and one of its headings. */

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Runs the commands of tutorial.md and compares their output with the page.
  *
- * <p>Every complete run writes the page to {@code target/tutorial.md}, with the actual output
- * wherever it differed. Copy that file over the page after changing a message.
+ * <p>Every complete run writes the page to {@code target/tutorial.md}, with the actual output. Copy
+ * that file over the page after changing a message.
  */
 @Tag("long")
 class TutorialIT {
@@ -82,18 +82,16 @@ class TutorialIT {
                 if (!same(output, actual)) {
                     differences.add(
                             "%n$ %s%n%sbut it printed%n%s".formatted(command, output, actual));
-                    output = actual;
                 }
                 step.appendReplacement(
-                        updated, Matcher.quoteReplacement("$ " + command + "\n" + output));
+                        updated, Matcher.quoteReplacement("$ " + command + "\n" + actual));
             }
             step.appendTail(updated);
         } finally {
             run("ops/local-cluster stop --dir " + DIRECTORY_IN_PAGE + " || true");
         }
         Files.writeString(Path.of("target", "tutorial.md"), updated);
-        assertEquals(
-                List.of(), differences, "if intended: cp ops/target/tutorial.md ops/docs/");
+        assertEquals(List.of(), differences, "if intended: cp ops/target/tutorial.md ops/docs/");
     }
 
     /** Runs a command once, or a query until it prints the expected text or the timeout expires. */
