@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps a read-modify-write apart from what comes after it: between its read and the moment its
- * write has a place in the order, no other change of any of its blocks gets one, and no later read
- * of them begins (H21). What must wait goes on in the order in which it came.
+ * Range locks for read-modify-write. From its read until its write has been submitted to the
+ * extent, no other change of its blocks is submitted and no later read of them starts (H21).
+ * Waiting requests resume in arrival order.
  */
 final class BlockLocks {
 
-    /** Blocks that a change needs, numbered as it came. */
+    /** The block range of a request, numbered in arrival order. */
     record Held(long number, long first, long end) {
 
         boolean isBefore(Held later) {
@@ -27,7 +27,7 @@ final class BlockLocks {
     private boolean resuming;
     private boolean released;
 
-    /** Runs {@code action}, which gives a change its place, as soon as no earlier one hinders. */
+    /** Runs {@code action}, which submits a change, once no earlier change overlaps it. */
     void pass(long first, long end, Runnable action) {
         if (idle()) {
             action.run();
@@ -36,7 +36,7 @@ final class BlockLocks {
         }
     }
 
-    /** As {@link #pass}; the blocks are held from when {@code action} runs to their release. */
+    /** Like {@link #pass}, but locks the blocks until {@link #release} is called. */
     void hold(long first, long end, Consumer<Held> action) {
         Consumer<Held> holding =
                 blocks -> {
@@ -46,7 +46,7 @@ final class BlockLocks {
         submit(new Waiting(next(first, end), true, holding));
     }
 
-    /** Runs {@code action}, which reads, when all earlier changes of the blocks have a place. */
+    /** Runs {@code action}, which reads, once all earlier overlapping changes are submitted. */
     void read(long first, long end, Runnable action) {
         if (idle()) {
             action.run();
@@ -55,7 +55,7 @@ final class BlockLocks {
         }
     }
 
-    /** Whether every change has gone on to its extent. */
+    /** Whether no lock is held and no request waits. */
     boolean idle() {
         return held.isEmpty() && waiting.isEmpty();
     }
@@ -78,12 +78,12 @@ final class BlockLocks {
                         .anyMatch(other -> other.change() && other.blocks().isBefore(blocks));
     }
 
-    /** Lets blocks go and runs what waited for them. */
+    /** Unlocks blocks and runs the requests that waited for them. */
     void release(Held blocks) {
         held.remove(blocks);
         released = true;
         if (resuming) {
-            return; // called by what the loop below has let go: it looks again
+            return; // reentrant call: the loop below runs again
         }
         resuming = true;
         try {

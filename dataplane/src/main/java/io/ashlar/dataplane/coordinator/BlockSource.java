@@ -3,12 +3,12 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.block.Payload;
 import io.ashlar.dataplane.volume.Reply;
 
-/** Whole blocks that never change: what a clone has where it was never written. */
+/** A source of immutable blocks, such as the snapshot that a clone inherits from. */
 public interface BlockSource {
 
-    /** Reads {@code count} blocks; those behind its end are zeros. */
+    /** Reads {@code count} blocks. Blocks beyond the end read as zeros. */
     void read(long first, int count, Reply<Payload> reply);
 
-    /** The kinds of {@code count} blocks, as {@code PageImage} names them. */
+    /** Returns the block status of {@code count} blocks, as {@code PageImage} kinds. */
     void survey(long first, int count, Reply<byte[]> reply);
 }

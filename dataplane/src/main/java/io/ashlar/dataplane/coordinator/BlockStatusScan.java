@@ -10,14 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds out which runs of a range hold data. Asks the mirrors for a little first, and for more and
- * more as long as they answer with few runs, so that a large volume that is mostly empty takes few
- * requests and a full one no long ones. The answer begins at the start of the range, and may end
- * before its end. Confined to the volume's loop.
+ * Answers a block status request by querying the mirrors in growing steps. The step grows while few
+ * runs are found, so a large, mostly empty volume needs few queries, and a fragmented one needs no
+ * large queries. The result begins at the start of the range and may end early. Runs on the
+ * volume's loop.
  */
 final class BlockStatusScan implements Reply<byte[]> {
 
-    /** Answers with one kind a block. */
+    /** Returns one {@code PageImage} kind per block. */
     interface Source {
         void survey(long first, int count, Reply<byte[]> reply);
     }
@@ -25,13 +25,13 @@ final class BlockStatusScan implements Reply<byte[]> {
     private static final int FIRST_BLOCKS = 64 * Blocks.PER_PAGE;
     private static final int GROWTH = 4;
 
-    /** 1 GiB: a quarter of a mebibyte in memory, less on the wire. */
+    /** The largest query covers 1 GiB. Its reply takes 256 KiB in memory, and less on the wire. */
     static final int MAX_BLOCKS = 1024 * Blocks.PER_PAGE;
 
-    /** Of the mirrors; 62 GiB and more together. */
+    /** The most queries per request. Together they cover at least 62 GiB. */
     static final int MAX_QUERIES = 64;
 
-    /** With this many the client has enough to do. */
+    /** The scan stops once it has found this many runs. */
     static final int ENOUGH_RUNS = 256;
 
     private final Source source;
@@ -51,12 +51,12 @@ final class BlockStatusScan implements Reply<byte[]> {
         this.end = offset + length;
     }
 
-    /** Begins; {@code length} is at least 1, both in bytes. */
+    /** Starts a scan. Offset and length are in bytes, and the length is at least 1. */
     static void begin(Source source, long offset, long length, Reply<List<Allocation>> reply) {
         new BlockStatusScan(source, FIRST_BLOCKS, offset, length, reply).ask();
     }
 
-    /** Begins with long questions, where few of the blocks are expected to matter. */
+    /** Starts a scan with the largest step, for results that are expected to be sparse. */
     static void beginWide(Source source, long offset, long length, Reply<List<Allocation>> reply) {
         new BlockStatusScan(source, MAX_BLOCKS, offset, length, reply).ask();
     }
@@ -70,7 +70,7 @@ final class BlockStatusScan implements Reply<byte[]> {
     @Override
     public void done(byte[] kinds) {
         for (int from = 0; from < kinds.length; ) {
-            // Each block against the next one, many at a time.
+            // Compares each block with the next one, vectorized.
             int same =
                     Arrays.mismatch(kinds, from, kinds.length - 1, kinds, from + 1, kinds.length);
             int run = same < 0 ? kinds.length - from : same + 1;
@@ -103,7 +103,7 @@ final class BlockStatusScan implements Reply<byte[]> {
         };
     }
 
-    /** What is known already is a good answer. */
+    /** Returns the runs found so far, if any, because a partial result is valid. */
     @Override
     public void failed(ErrorCode code, String message) {
         if (runs.isEmpty()) {

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Byte granularity over whole blocks: a write of part of a block reads the block, changes it and
- * writes it, and no other change of that block comes between, nor does a later read of it.
+ * Provides byte-granular I/O on top of a volume's whole blocks, and encrypts and decrypts them. A
+ * partial block is written by read-modify-write, which no other change or later read of that block
+ * can overtake. Runs on the volume's loop.
  */
 public final class ByteAccess {
 
@@ -27,9 +28,9 @@ public final class ByteAccess {
     private final BlockLocks locks = new BlockLocks();
 
     /**
-     * Over a volume; the only way in which that volume is changed.
+     * Wraps a volume. All changes of the volume must go through this object.
      *
-     * @param cipher between what clients see and what the volume has
+     * @param cipher converts between the clients' data and the stored blocks
      */
     public ByteAccess(VolumeCoordinator volume, BlockCipher cipher) {
         this.volume = volume;
@@ -47,13 +48,13 @@ public final class ByteAccess {
         locks.read(first, end, () -> volume.read(first, (int) (end - first), blocks));
     }
 
-    /** Takes {@code length} bytes from {@code from} on of what is read. */
+    /** Returns {@code length} bytes starting at {@code from}, without a copy if that is all. */
     static byte[] slice(byte[] read, int from, int length) {
         boolean whole = from == 0 && length == read.length;
         return whole ? read : Arrays.copyOfRange(read, from, from + length);
     }
 
-    /** Writes bytes, at least 1; the array is given away. */
+    /** Writes at least 1 byte. Takes ownership of the array. */
     public void write(long offset, byte[] data, boolean fua, Reply<Done> reply) {
         long first = offset >>> Blocks.SHIFT;
         long end = Blocks.covering(offset + data.length);
@@ -68,8 +69,7 @@ public final class ByteAccess {
         if (partial.isEmpty()) {
             locks.pass(first, end, () -> volume.write(first, cipher.seal(first, data), fua, reply));
         } else {
-            // The whole blocks too: another read-modify-write must not read them before they
-            // change.
+            // Lock the whole blocks too: another read-modify-write must not read their old data.
             locks.hold(first, end, held -> modify(held, partial, offset, data, fua, reply));
         }
     }
@@ -103,7 +103,7 @@ public final class ByteAccess {
         }
     }
 
-    /** Goes on under a lock until what follows has its place in the order, or all has failed. */
+    /** Runs {@code next} under the lock and then unlocks. A failure also unlocks. */
     private <T> Reply<T> locked(BlockLocks.Held held, Consumer<T> next, Reply<Done> reply) {
         return new Reply<>() {
             @Override
@@ -120,7 +120,7 @@ public final class ByteAccess {
         };
     }
 
-    /** Zeros bytes: whole blocks as a record without bytes, ragged ends as writes. */
+    /** Zeros a range. Whole blocks become a record without data; unaligned ends become writes. */
     public void zero(long offset, long length, boolean trim, boolean fua, Reply<Done> reply) {
         long first = Blocks.covering(offset);
         long end = (offset + length) >>> Blocks.SHIFT;
@@ -142,17 +142,16 @@ public final class ByteAccess {
         }
     }
 
-    /** Which blocks hold data of the origin, counted from {@code first}. */
+    /** Finds the blocks that hold inherited data, relative to {@code first}. */
     void findInherited(long first, int count, Reply<BitSet> reply) {
         locks.read(first, first + count, () -> volume.findInherited(first, count, reply));
     }
 
     /**
-     * Writes data that some blocks have from the origin as the volume's own, which has the origin's
-     * key. Nobody waits while it is read: what changes meanwhile is no longer inherited, and is
-     * left out.
+     * Copies inherited blocks into the clone, which has the same key as its origin. Clients are not
+     * blocked during the read; blocks that they change meanwhile are skipped.
      *
-     * @param data which of the blocks, counted from the first
+     * @param data the blocks to copy, relative to the first
      */
     void copyInherited(long first, int count, BitSet data, Reply<Done> reply) {
         volume.read(
@@ -180,7 +179,7 @@ public final class ByteAccess {
                                         reply)));
     }
 
-    /** What every device that has a part of the volume has room for. */
+    /** The least free space of any device that holds a required mirror. */
     long freeBytes() {
         return volume.freeBytes();
     }
@@ -207,22 +206,21 @@ public final class ByteAccess {
         volume.flush(reply);
     }
 
-    /** The same for the server's own writes: no client learns of a loss by it. */
+    /** Flushes on the server's own behalf. This does not count as reporting a loss to a client. */
     void flushInternal(Reply<Done> reply) {
         volume.flushExtents(reply);
     }
 
     /**
-     * Done when nothing that was asked for before this can take effect after what is asked for from
-     * now on (P3): 1. it has a place in the order already, or what touches its blocks waits for it,
-     * however long its extent cannot serve (H21); 2. it is certain that no later coordinator served
-     * the volume when this was asked.
+     * Replies once no earlier request can take effect after a later one (P3). Earlier changes are
+     * already ordered, or hold locks on their blocks (H21). It remains to confirm that no later
+     * coordinator was serving the volume when this was called.
      */
     public void settle(Reply<Done> reply) {
         volume.confirm(() -> reply.done(Done.DONE));
     }
 
-    /** Which runs of a range hold data, from its start, perhaps not to its end. */
+    /** Returns the block status of a range. The runs begin at its start and may end early. */
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         long first = offset >>> Blocks.SHIFT;
         long end = Blocks.covering(offset + length);

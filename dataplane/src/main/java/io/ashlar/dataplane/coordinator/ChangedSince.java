@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Above which seq the blocks of a snapshot have changed since an earlier one. What of an extent's
- * history was lost in between is known to nobody, nor what it had changed: then all blocks count.
+ * Finds, for each extent, the seq above which a snapshot's blocks have changed since an earlier
+ * mark. If part of the extent's history was lost in between, the affected blocks are unknown, so
+ * all blocks count as changed.
  */
 final class ChangedSince {
 
@@ -27,7 +28,7 @@ final class ChangedSince {
         this.since = since;
     }
 
-    /** Empty where every block counts. */
+    /** Returns the seq of the mark; empty if every block counts as changed. */
     OptionalLong after(int extent) {
         Optional<SnapshotMark.Place> place = since.of(extent);
         if (place.isEmpty() || place.get().seq() > snapshot.cuts().get(extent).seq()) {
@@ -44,7 +45,7 @@ final class ChangedSince {
         if (row.lossyActivations() == 0 || shares(then, history)) {
             return true;
         }
-        // The first entry joins old epochs, lossy or not: the list of losses replaces it.
+        // The first entry merges old epochs, lossy or not, so use the list of losses instead.
         return row.lossesRecorded()
                 && shares(then, row.losses().starts())
                 && shares(then, history.subList(1, history.size()));
@@ -55,9 +56,9 @@ final class ChangedSince {
     }
 
     /**
-     * What became data, what became zeros, and what is as it was.
+     * Classifies blocks as changed to data, changed to zeros, or unchanged (a hole).
      *
-     * @param kinds of what changed {@code after}, as a mirror tells them
+     * @param kinds the status that a mirror reported for the blocks changed {@code after}
      */
     static byte[] changes(OptionalLong after, byte[] kinds) {
         byte absent = after.isPresent() ? PageImage.HOLE : PageImage.ZERO;

@@ -5,18 +5,20 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentFlush;
 
-/** What a coordinator needs of the world. Called on the volume's one thread. */
+/** The clock, network and metadata access of a coordinator. Called on the volume's thread. */
 public interface CoordinatorPort {
 
     /** The monotonic clock, in nanoseconds. */
     long now();
 
-    /** What the loop knows of other servers and of its own pauses; by default nothing. */
+    /** Returns the loop's record of other servers and of its own pauses. The default is empty. */
     default Liveness liveness() {
         return new Liveness();
     }
 
-    /** Sends to a mirror on {@code server}, in order; silently dropped if its link is down. */
+    /**
+     * Sends to a mirror on {@code server}, in order. The message is dropped if the link is down.
+     */
     void send(ServerId server, ToMirror message);
 
     /**
@@ -25,32 +27,34 @@ public interface CoordinatorPort {
      */
     void propose(Command.MemberChange change);
 
-    /** A flush has completed. The metadata group is told within seconds, if it can be reached. */
+    /**
+     * Reports a completed flush. It reaches the metadata group within seconds, if that is
+     * available.
+     */
     default void flushed(ExtentFlush flush) {}
 
-    /** Tells the metadata group of a snapshot, again and again until it has heard. */
+    /** Reports a snapshot to the metadata group, retrying until it answers. */
     void taken(Command.SnapshotTaken snapshot);
 
     /**
-     * Tells the metadata group how far a snapshot of several volumes is here. When all volumes are
-     * as far, {@code VolumeCoordinator.advanced} is called, at once; {@code givenUp}, if they never
-     * will be.
+     * Reports this volume's stage in a group snapshot. {@code VolumeCoordinator.advanced} is called
+     * as soon as all volumes have reached it, or {@code givenUp} if the group is aborted.
      */
     void advance(Command.AdvanceSnapshot step);
 
-    /** Has a snapshot given up, again and again until the metadata group has heard. */
+    /** Aborts a snapshot, retrying until the metadata group answers. */
     void giveUp(Command.GiveUpSnapshot snapshot);
 
-    /** Every extent serves; called once. */
+    /** Called once, when every extent is active. */
     void serving();
 
     /**
-     * The coordinator has stepped down: requests without a reply get none.
+     * Called when the coordinator has stepped down. Unanswered requests get no reply.
      *
-     * @param why for the log
+     * @param why the reason, for the log
      */
     void resigned(String why);
 
-    /** Something happened that operators and tests want to know. */
+    /** Reports an event for logs, metrics and tests. */
     void noted(Note note);
 }

@@ -3,17 +3,17 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.block.Blocks;
 
 /**
- * How fast background copying may go: a token bucket in bytes, refilled by time that is passed in.
- * Holds at most a tenth of a second's worth, so that a pause is not followed by a burst.
+ * Limits the rate of background copying with a token bucket, in bytes. The bucket holds at most 0.1
+ * s of tokens, so a pause is not followed by a burst. The caller passes in the time.
  *
- * <p>And how much of it may be under way: what is held in memory, here and at the mirrors, must not
- * grow with the number of extents that are copied.
+ * <p>It also limits the bytes in flight, so that memory use here and on the mirrors does not grow
+ * with the number of extents being copied.
  */
 public final class CopyBudget {
 
     private static final double NANOS = 1e9;
 
-    /** So many blocks may be under way for all resyncs of a server together: 16 MiB. */
+    /** The most blocks in flight for all resyncs of a server: 16 MiB. */
     private static final int MAX_BLOCKS = 4096;
 
     private long bytesPerSecond;
@@ -24,7 +24,7 @@ public final class CopyBudget {
     private long refilledAt;
 
     /**
-     * Full at the start.
+     * Creates a full bucket.
      *
      * @param bytesPerSecond at least 1
      * @param now nanoseconds of the monotonic clock
@@ -36,7 +36,7 @@ public final class CopyBudget {
         this.refilledAt = now;
     }
 
-    /** Changes the rate, from now on; credit and debt stay. */
+    /** Changes the rate. Existing credit or debt is kept. */
     public void rate(long bytes, long now) {
         if (bytes != bytesPerSecond) {
             refill(now);
@@ -56,7 +56,9 @@ public final class CopyBudget {
         return tokens > 0;
     }
 
-    /** Takes the right to copy some bytes if there is any credit; the debt delays the next. */
+    /**
+     * Takes tokens if there is any credit. The balance may go negative, which delays the next copy.
+     */
     public boolean take(long bytes, long now) {
         if (!any(now)) {
             return false;
@@ -65,32 +67,32 @@ public final class CopyBudget {
         return true;
     }
 
-    /** A resync begins. */
+    /** Counts a resync that has started. */
     public void begins() {
         resyncs++;
     }
 
-    /** A resync is over. */
+    /** Counts a resync that has ended. */
     public void ends() {
         resyncs--;
     }
 
-    /** How many there are now. */
+    /** Returns the number of running resyncs of this volume. */
     public int resyncs() {
         return resyncs;
     }
 
-    /** How many there are of the server's other volumes. */
+    /** Sets the number of running resyncs of the server's other volumes. */
     public void others(int count) {
         others = count;
     }
 
-    /** How many blocks one copy may have. */
+    /** Returns the most blocks that one resync may have in flight. */
     public int blocks() {
         return Math.max(1, MAX_BLOCKS / Math.max(1, resyncs + others));
     }
 
-    /** Whether a resync may begin a copy of a page beside those that it has under way. */
+    /** Whether a resync with this many page copies in flight may start another. */
     public boolean mayBegin(int inFlight) {
         return inFlight == 0 || (inFlight + 1) * Blocks.PER_PAGE <= blocks();
     }

@@ -29,11 +29,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The protocol of one extent under one epoch: takeover, then service, until it steps down
- * (protocol.md, "Takeover"). Runs on the volume's one thread; deterministic in what it is called
- * with.
+ * Coordinates one extent under one epoch: it runs the takeover (protocol.md, "Takeover"), then
+ * serves requests until it steps down. It runs on the volume's thread and is deterministic.
  *
- * <p>Guarantees P1 to P4 for what it answers. After stepping down it answers nothing.
+ * <p>Its replies satisfy P1 to P4. After stepping down it sends no replies.
  */
 final class ExtentCoordinator implements Writes.Listener {
 
@@ -59,15 +58,15 @@ final class ExtentCoordinator implements Writes.Listener {
     private final List<Runnable> untilActive = new ArrayList<>();
     private Phase phase = Phase.TAKING_OVER;
 
-    /** Whether time alone changes nothing; any request or message ends that. */
+    /** Whether ticks can be skipped. Any request or message clears it. */
     private boolean quiescent;
 
     /**
-     * Begins the takeover.
+     * Starts the takeover.
      *
-     * @param origin of the volume, if it is a clone
-     * @param firstBlock of the extent, in the volume
-     * @param resign the volume goes with an extent that steps down
+     * @param origin the volume's origin, if it is a clone
+     * @param firstBlock the extent's first block in the volume
+     * @param resign makes the whole volume step down when this extent does
      */
     ExtentCoordinator(
             ExtentState state,
@@ -98,13 +97,13 @@ final class ExtentCoordinator implements Writes.Listener {
         return quiescent;
     }
 
-    /** Somebody needs promises, or what room the devices have now. */
+    /** Marks the extent as in use, so that read leases and free space are refreshed. */
     void use() {
         state.used();
         probe();
     }
 
-    /** Asks the mirrors once, if it is idle. */
+    /** Polls the mirrors once if the extent is idle. */
     void probe() {
         quiescent = false;
         if (active()) {
@@ -112,12 +111,12 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    /** Whether it serves, and every required mirror keeps its promise now. */
+    /** Whether the extent is active and holds a valid read lease from every required mirror. */
     boolean hasReadLeases() {
         return active() && reads.readLeasesValid();
     }
 
-    /** Whether there is something to do that nobody has to ask for. */
+    /** Whether a resync is running, or a retiring mirror is ready to be removed. */
     boolean resyncing() {
         return !resyncs.isEmpty()
                 || (state.enoughNonRetiring()
@@ -133,8 +132,8 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Whether the row should be read again: mirrors are about to come or go, or one that is needed
-     * is not there, and an operator may have given it up.
+     * Whether the extent's row should be polled: mirrors are being added or retired, or a required
+     * mirror is missing and an operator may have issued an override.
      */
     boolean unsettled() {
         return phase == Phase.TAKING_OVER
@@ -144,10 +143,10 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * The metadata group's plan, read under this coordinator's own lease: mirrors that are new, and
-     * some that are to go or are gone. What a proposal under way may change is left for later.
+     * Applies the mirror placement that was read under this coordinator's own epoch. It is skipped
+     * while a proposal is in flight, because that may change the row.
      *
-     * @param found mirrors that are not known here yet
+     * @param found sessions for the mirrors that are new
      */
     void replanned(ExtentRow read, List<MirrorSession> found) {
         stepDownIfRolledBack(read.flushed().seq());
@@ -164,7 +163,7 @@ final class ExtentCoordinator implements Writes.Listener {
         tick();
     }
 
-    /** Lets go of mirrors that the extent no longer has. */
+    /** Ends the sessions with mirrors that the extent no longer has. */
     private void forgetDropped() {
         for (MirrorSession session : List.copyOf(state.sessions())) {
             if (!state.has(session)) {
@@ -192,38 +191,38 @@ final class ExtentCoordinator implements Writes.Listener {
         return state.policy.mirrors();
     }
 
-    /** Blocks that mirrors which come back are still to get. */
+    /** The number of blocks that resyncs have yet to copy. */
     long blocksToCopy() {
         return resyncs.values().stream().mapToLong(Resync::blocksToCopy).sum();
     }
 
-    /** Tells of each mirror that is written to how long the oldest change has waited for it. */
+    /** Reports, for each required mirror, the age of its oldest unacknowledged change. */
     void lags(BiConsumer<ServerId, Long> lag) {
         for (MirrorSession session : state.required()) {
             lag.accept(session.server(), state.now() - writes.lacksSince(session));
         }
     }
 
-    // ---- requests of the volume ----
+    // ---- requests from the volume ----
 
     void write(Change change, Reply<Done> reply) {
         whenActive(() -> writes.submit(change, reply));
     }
 
-    /** What a snapshot takes of the devices on which it must be. */
+    /** Returns the space that a snapshot needs on each required mirror's device. */
     SnapshotCosts snapshotCosts() {
         use();
         return snapshotCosts;
     }
 
-    /** Takes a snapshot now, which must be active; {@code reply} hears when all mirrors have it. */
+    /** Sets a snapshot point in the active extent, and replies once it is committed. */
     Position snapshot(SnapshotId id, Reply<Done> reply) {
         use();
         state.hasSnapshots();
         return writes.snapshot(id, reply);
     }
 
-    /** Whether changes that come now wait, without a place in the order. */
+    /** Starts or stops holding back new changes before they get a seq. */
     void hold(boolean on) {
         writes.hold(on);
     }
@@ -244,7 +243,7 @@ final class ExtentCoordinator implements Writes.Listener {
         whenActive(() -> reads.submit(PendingRead.ofKinds(range, reply)));
     }
 
-    /** Whether it is all holes. After a loss, a mirror may hold blocks that no seq tells of. */
+    /** Whether the extent was never written. After a loss, the last seq does not prove that. */
     boolean blank() {
         return active()
                 && writes.lastSeq() == 0
@@ -253,7 +252,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 && state.row().lossyActivations() == 0;
     }
 
-    /** Which blocks of a range the extent has from its origin, counted from the first. */
+    /** Returns the inherited blocks of a range, relative to its first block. */
     BitSet inherited(BlockRange range) {
         return inheritance
                 .flatMap(own -> own.of(range))
@@ -261,12 +260,12 @@ final class ExtentCoordinator implements Writes.Listener {
                 .orElseGet(BitSet::new);
     }
 
-    /** Answers when all changes of a range have committed that were asked for before. */
+    /** Replies once all earlier changes of a range have committed. */
     void awaitCommits(BlockRange range, Reply<byte[]> reply) {
         whenActive(() -> reads.submit(PendingRead.ofOwnKinds(range, reply)));
     }
 
-    /** What the device of every member has room for. */
+    /** The least free space of any required mirror's device. */
     long freeBytes() {
         use();
         return state.required().stream().mapToLong(MirrorSession::freeBytes).min().orElse(0);
@@ -297,7 +296,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    // ---- what arrives ----
+    // ---- incoming events ----
 
     /** The link to a server came up or went down. */
     void link(ServerId server, boolean up) {
@@ -361,8 +360,8 @@ final class ExtentCoordinator implements Writes.Listener {
                 snapshotCosts.received(session, cuts);
                 eachResync(resync -> resync.received(cuts));
             }
-            case MirrorReply.Absent _ -> {} // to a reader of snapshots
-            case MirrorReply.Tail _ -> {} // the takeover's, as it was
+            case MirrorReply.Absent _ -> {} // sent only to snapshot readers
+            case MirrorReply.Tail _ -> {} // the takeover has handled it above
             case MirrorReply.Image image -> eachResync(resync -> resync.received(image));
             case MirrorReply.Copied copied -> eachResync(resync -> resync.received(copied));
             case MirrorReply.Ready ready -> eachResync(resync -> resync.received(ready));
@@ -384,8 +383,7 @@ final class ExtentCoordinator implements Writes.Listener {
         } else if (!reads.received(session, corrupt)) {
             eachResync(resync -> {
                 if (resync.received(corrupt)) {
-                    reads.repairBlocks(
-                            session, corrupt); // with a copy of another member, if there is one
+                    reads.repairBlocks(session, corrupt); // from another member, if there is one
                 }
             });
         }
@@ -404,8 +402,8 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Ends every event: whatever waited goes on as far as it can. Handlers only note what has
-     * changed. Commits come first, because the other three wait for them.
+     * Runs after every event and resumes waiting work; the handlers only record state. Commits come
+     * first, because reads, flushes and resyncs wait for them.
      */
     private void settle() {
         if (phase != Phase.ACTIVE) {
@@ -450,17 +448,18 @@ final class ExtentCoordinator implements Writes.Listener {
         } else if (state.wanted(session)) {
             resyncLater(session);
         } else {
-            session.reset(state.now()); // fenced again should it be wanted after all
+            session.reset(state.now()); // fenced again if it is needed later
         }
         renewals.renew(session);
     }
 
     /**
-     * A machine that is restored with its memory resumes this epoch at an earlier seq. It would
-     * give out positions a second time, and copy its old blocks over newer ones (H35).
+     * Steps down if this process was rolled back. A machine that is restored with its memory
+     * resumes this epoch at an earlier seq. It would reuse positions and copy its old blocks over
+     * newer ones (H35).
      *
-     * @param seenElsewhere a seq that the tables or a mirror have from this epoch or an earlier one
-     * @return whether it has stepped down
+     * @param seenElsewhere a seq of this or an earlier epoch, from the metadata or from a mirror
+     * @return whether the coordinator has stepped down
      */
     private boolean stepDownIfRolledBack(long seenElsewhere) {
         if (phase == Phase.ACTIVE && seenElsewhere > writes.lastSeq()) {
@@ -471,7 +470,7 @@ final class ExtentCoordinator implements Writes.Listener {
         return phase == Phase.DOWN;
     }
 
-    /** A member's new session: it gets what it missed, unless it lost what it had. */
+    /** Resends what a reconnected member missed. A member that has lost data must leave instead. */
     private void memberReconnected(MirrorSession session) {
         if (lostData(session)) {
             membership.mustLeave(session);
@@ -491,7 +490,7 @@ final class ExtentCoordinator implements Writes.Listener {
         boolean deviceAtFault = session.ready() && reply.code() != ErrorCode.INVALID;
         if (reply.code() == ErrorCode.INVALID
                 && (phase == Phase.ACTIVE || takeover.refusesTail(session))) {
-            session.reset(state.now()); // the stream broke, not the mirror
+            session.reset(state.now()); // the session broke, but the mirror is healthy
         } else {
             session.failed(state.now());
         }
@@ -499,7 +498,7 @@ final class ExtentCoordinator implements Writes.Listener {
         if (reply.code() == ErrorCode.NO_SPACE) {
             membership.foundFull(session);
         }
-        // One that was joining is no longer required: it is no reason to remove it once it is back.
+        // A joining mirror is no longer required here, so it is not marked for removal.
         if (phase == Phase.ACTIVE && deviceAtFault && state.required(session)) {
             membership.mustLeave(session);
         }
@@ -518,7 +517,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 resync.abandon();
                 resyncs.remove(resync.target());
                 if (resync.target() != session) {
-                    resync.target().reset(state.now()); // begins again with another source
+                    resync.target().reset(state.now()); // restarts with another source
                 }
             } else {
                 resync.sourceLost(session);
@@ -531,11 +530,11 @@ final class ExtentCoordinator implements Writes.Listener {
         if (resync.begin()) {
             resyncs.put(target, resync);
         } else {
-            target.failed(state.now()); // no member to copy from now: tried again later
+            target.failed(state.now()); // no member can be the source now: retry later
         }
     }
 
-    /** The metadata group answered a proposal of this extent. */
+    /** Handles the metadata group's answer to a proposal of this extent. */
     void changed(Command.MemberChange change, Answer.MemberResult result) {
         if (phase == Phase.DOWN) {
             return;
@@ -595,7 +594,7 @@ final class ExtentCoordinator implements Writes.Listener {
                 clearStaleBlocks(session, takeover.end());
                 state.send(session, new MirrorRequest.Member(state.roster()));
             } else {
-                memberReconnected(session); // its session broke while the proposal was under way
+                memberReconnected(session); // its session broke during the proposal
             }
         }
         state.port.noted(
@@ -614,8 +613,8 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * What a member held when it was activated is what the extent holds. Only what an override's
-     * mirror could not read is still noted as stale there ({@link ForcedPromotion}).
+     * Clears a member's stale list: its content at activation is the extent's content. Only blocks
+     * that a {@link ForcedPromotion} could not read can still be on that list.
      */
     private void clearStaleBlocks(MirrorSession member, Position last) {
         if (!member.stale().isEmpty()) {
@@ -624,7 +623,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    /** Time has passed, or a link, plan or set has changed. */
+    /** Called periodically, and after a link, the placement or the in-sync set has changed. */
     void tick() {
         switch (phase) {
             case TAKING_OVER -> {
@@ -633,7 +632,7 @@ final class ExtentCoordinator implements Writes.Listener {
             }
             case ACTIVE -> {
                 if (membership.allMustLeave()) {
-                    // A new epoch decides who goes on, and never reuses a position (P5).
+                    // The next epoch chooses the survivor and never reuses a position (P5).
                     stepDown("every in-sync mirror failed or lost unflushed data");
                     return;
                 }
@@ -695,7 +694,7 @@ final class ExtentCoordinator implements Writes.Listener {
         }
     }
 
-    /** Gives the extent up: promises are returned, so that a successor need not wait for them. */
+    /** Steps down and returns the read leases, so that a successor need not wait for them. */
     void stepDown(String why) {
         if (phase == Phase.DOWN) {
             return;

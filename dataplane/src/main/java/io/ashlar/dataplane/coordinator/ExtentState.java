@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of one extent's coordinator share: the extent's row as last known, the mirrors,
- * and which of them are required, wanted or may be created.
+ * The state that the components of one {@link ExtentCoordinator} share: the extent's last known
+ * metadata row, the mirror sessions, and the set of required mirrors.
  */
 final class ExtentState {
 
@@ -33,22 +33,22 @@ final class ExtentState {
     final VolumePolicy policy;
     final FailureDetector detector;
 
-    /** All mirrors of the extent, in sync or not. */
+    /** The sessions with all mirrors of the extent, in sync or not. */
     private final Map<MirrorId, MirrorSession> sessions = new LinkedHashMap<>();
 
-    /** Resync targets that are required already (H1). */
+    /** Resync targets that are not members yet, but are already required (H1). */
     private final Set<MirrorId> joining = new LinkedHashSet<>();
 
-    /** As the metadata group last told it. */
+    /** The row as last read from the metadata group. */
     private ExtentRow row;
 
-    /** Follows from the three above; replaced, never changed. */
+    /** Derived from the three fields above. The list is replaced, never modified. */
     private List<MirrorSession> required = List.of();
 
-    /** Whether mirrors may hold cuts; it stays so for the epoch. */
+    /** Whether mirrors may hold snapshot points. Once set, it stays set for the epoch. */
     private boolean snapshots;
 
-    /** Cuts that a member was found to have dropped: no resync target gets them any more. */
+    /** Snapshot points that a member has dropped. They are no longer sent to resync targets. */
     final Set<Cut> droppedCuts = new HashSet<>();
 
     /** Whether the volume is a clone that still needs its origin. */
@@ -57,7 +57,7 @@ final class ExtentState {
     /** The id of the next request to a mirror. */
     private long nextRequest = 1;
 
-    /** Until when it counts as in use. */
+    /** The time at which the extent becomes idle. */
     private long usedUntil;
 
     ExtentState(
@@ -97,7 +97,7 @@ final class ExtentState {
         return port.now();
     }
 
-    /** Somebody waits for the extent. */
+    /** Restarts the idle timer. */
     void used() {
         usedUntil = now() + timing.idleAfter();
     }
@@ -115,7 +115,7 @@ final class ExtentState {
         snapshots = true;
     }
 
-    /** Whether a block that was never changed has its content from an origin. */
+    /** Whether unwritten blocks are read from an origin. */
     boolean inherits() {
         return inherits;
     }
@@ -128,18 +128,18 @@ final class ExtentState {
         return sessions.values();
     }
 
-    /** The mirror's peer; null for a mirror that this extent does not have. */
+    /** Returns the session with a mirror; null if the extent has no such mirror. */
     @Nullable MirrorSession session(MirrorId mirror) {
         return sessions.get(mirror);
     }
 
-    /** A mirror that was planned since. */
+    /** Adds a mirror that was placed after the takeover. */
     void add(MirrorSession session) {
         sessions.put(session.mirror(), session);
         updateRequired();
     }
 
-    /** A mirror that the extent no longer has, and that nobody is waiting for. */
+    /** Removes a mirror that the extent no longer has. */
     void forget(MirrorSession session) {
         sessions.remove(session.mirror());
         updateRequired();
@@ -154,7 +154,7 @@ final class ExtentState {
         return row.mirrors().contains(session.mirror());
     }
 
-    /** Whether there are as many in-sync mirrors as there should be without those that retire. */
+    /** Whether the in-sync set has its target size without the retiring mirrors. */
     boolean enoughNonRetiring() {
         return row.staying() >= policy.mirrors();
     }
@@ -163,7 +163,7 @@ final class ExtentState {
         return row.retiring().contains(session.mirror());
     }
 
-    /** Whether the mirror is, or should become, a member: one that is to go only in need. */
+    /** Whether the mirror is or should become a member. A retiring one joins only if needed. */
     boolean wanted(MirrorSession session) {
         return member(session) || (has(session) && (!retiring(session) || !enoughNonRetiring()));
     }
@@ -172,7 +172,7 @@ final class ExtentState {
         return row.inSync().contains(session.mirror());
     }
 
-    /** Whether the extent's blocks can be read there. */
+    /** Whether reads may be sent to this mirror. */
     boolean canServeReads(MirrorSession session) {
         return session.ready()
                 && member(session)
@@ -181,8 +181,8 @@ final class ExtentState {
     }
 
     /**
-     * Those without whom nothing is acknowledged, flushed or read: the in-sync set as last known
-     * and whoever is about to be added to it (H1).
+     * Returns the mirrors that every write, flush and read lease check must include: the last known
+     * in-sync set and the mirrors that are joining it (H1).
      */
     List<MirrorSession> required() {
         return required;
@@ -216,26 +216,26 @@ final class ExtentState {
         required = next;
     }
 
-    /** Sends within the peer's session. */
+    /** Sends a request within the given session. */
     void send(MirrorSession session, MirrorRequest request) {
         port.send(session.server(), new ToMirror(session.mirror(), epoch, session.conn(), request));
     }
 
-    /** Has a mirror renew its promise, which is also its word that it is still there. */
+    /** Requests a read lease. The reply also proves that the mirror is alive. */
     void ask(MirrorSession session, long floor) {
         send(session, new MirrorRequest.Ask(session.ask(now()), floor));
     }
 
-    /** Begins a new session with a peer whose link is up. */
+    /** Opens a new session with a mirror whose link is up. */
     void fence(MirrorSession session) {
-        // A mirror that is not there may be made only where it cannot have held acknowledged data:
-        // before the extent was first active, or outside the set.
+        // A missing mirror may be created only if it cannot have held acknowledged data: before the
+        // extent's first activation, or outside the in-sync set.
         boolean mayCreate = row.history().isEmpty() || !member(session);
         session.fencing(now());
         send(session, new MirrorRequest.Fence(session.device(), label, mayCreate));
     }
 
-    /** A number that is unique among this coordinator's requests. */
+    /** Returns a request id that is unique within this extent's coordinator. */
     long nextRequest() {
         return nextRequest++;
     }

@@ -4,8 +4,8 @@ import io.ashlar.dataplane.message.Timing;
 
 /**
  * Decides how long one extent waits for a mirror (protocol.md, "Failure detection"): briefly if its
- * process is gone, until the silence limit if its server sends nothing, and until the slow limit if
- * the server is only busy. Time in which the coordinator's loop was paused does not count.
+ * process has ended, until the silence limit if its server sends nothing, and until the slow limit
+ * if the server is only busy. Time in which the coordinator's loop was paused does not count.
  */
 final class FailureDetector {
 
@@ -19,12 +19,12 @@ final class FailureDetector {
         this.liveness = liveness;
     }
 
-    /** What has waited since before this instant has waited longer than the slow limit. */
+    /** Returns the instant before which a request has exceeded the slow limit. */
     long slowSince() {
         return liveness.ago(timing.slowLimit(), state.now());
     }
 
-    /** Whether a mirror without a session is given up. */
+    /** Whether a mirror without a session has timed out. */
     boolean unreachable(MirrorSession session) {
         long waited = session.inStateFor(state.now());
         return exceeds(waited, timing.linkGrace())
@@ -38,7 +38,7 @@ final class FailureDetector {
         return overdue(session, state.inUse());
     }
 
-    /** The same in a takeover, for which a client is always assumed to wait. */
+    /** Like {@link #silent}, but assumes that a client is waiting, as a takeover always does. */
     boolean silentInTakeover(MirrorSession session) {
         return overdue(session, true);
     }
@@ -55,9 +55,9 @@ final class FailureDetector {
     }
 
     /**
-     * Whether a takeover that began at {@code startedAt} waits for a member's answer to the fence,
-     * for the sake of redundancy only. A server that has its session with the metadata group is
-     * given longer: its mirror may be keeping a promise to an older coordinator.
+     * Whether a takeover that began at {@code startedAt} should keep waiting for a member's reply
+     * to the fence. Waiting preserves redundancy; safety does not need it. A server with a live
+     * metadata session gets longer, because its mirror may be waiting out an older read lease.
      */
     boolean mayStillAnswer(MirrorSession session, long startedAt) {
         long now = state.now();

@@ -1,19 +1,19 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Foresees a client's flush. A database flushes after the same number of changes again and again,
- * mostly after each. A wrong guess costs one sync, and ends the guessing until the rhythm is back.
+ * Predicts a client's next flush. Databases tend to flush after a fixed number of changes, usually
+ * one. A wrong prediction costs one sync and stops predictions until the pattern repeats.
  */
 final class FlushPredictor {
 
-    /** So many flushes in a row must have come after as many changes as the one before. */
+    /** The number of consecutive flush intervals that must equal the interval before them. */
     private static final int MIN_REPEATS = 3;
 
     private long flushedSeq;
     private long changes;
     private int repeated;
 
-    /** A flush is asked for when {@code seq} is the last change. */
+    /** Records a flush request at the time when {@code seq} is the last change. */
     void asked(long seq) {
         if (seq != flushedSeq) {
             repeated = seq - flushedSeq == changes ? Math.min(MIN_REPEATS, repeated + 1) : 0;
@@ -22,7 +22,7 @@ final class FlushPredictor {
         }
     }
 
-    /** Whether the last flush was asked for at this change. */
+    /** Whether the last flush was requested at this seq. */
     boolean knows(long seq) {
         return seq == flushedSeq;
     }

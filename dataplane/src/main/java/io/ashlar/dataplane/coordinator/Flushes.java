@@ -17,19 +17,21 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Barriers (P4). A flush is done when every required mirror has made durable everything that had a
- * seq when the flush came, and all of that is committed. A mirror that becomes required while a
- * flush is open has to answer it too.
+ * Tracks an extent's flushes (P4). A flush completes when every change that had a seq on its
+ * arrival is committed and durable on every required mirror. A mirror that becomes required
+ * meanwhile must answer it too.
  *
- * <p>Flushes of the same changes share a barrier. One that is foreseen travels with its last
- * change.
+ * <p>Flushes that cover the same changes share one round trip. A predicted flush is sent right
+ * after its last change.
  */
 final class Flushes {
 
     private record Flush(
             long through, Set<MirrorId> answered, List<Reply<Done>> replies, long askedAt) {}
 
-    /** Before the first flush: what an earlier coordinator acknowledged may not be durable. */
+    /**
+     * The value before the first flush, when an earlier coordinator's writes may not be durable.
+     */
     private static final long NOTHING = -1;
 
     private final ExtentState state;
@@ -40,9 +42,9 @@ final class Flushes {
     private long durable = NOTHING;
 
     /**
-     * Without any.
+     * Creates the tracker.
      *
-     * @param readLeasesValid whether no later coordinator can have acknowledged anything
+     * @param readLeasesValid true if no later coordinator can have acknowledged a write
      */
     Flushes(ExtentState state, Writes writes, BooleanSupplier readLeasesValid) {
         this.state = state;
@@ -51,8 +53,8 @@ final class Flushes {
     }
 
     /**
-     * A barrier from before the question serves only while the promises hold: a later coordinator
-     * may have acknowledged writes since.
+     * Submits a flush. An earlier flush is reused only while the read leases are valid, because a
+     * later coordinator may otherwise have acknowledged writes since.
      */
     void submit(Reply<Done> reply) {
         long through = writes.lastSeq();
@@ -74,7 +76,7 @@ final class Flushes {
         return durable == writes.lastSeq();
     }
 
-    /** Whether a flush of the volume has nothing to do here, and nothing to learn. */
+    /** Whether all changes are durable and the predictor has already seen this flush. */
     boolean canBeSkipped() {
         return clean() && predictor.knows(durable);
     }
@@ -83,7 +85,7 @@ final class Flushes {
         return !open.isEmpty();
     }
 
-    /** A change got its seq, and was sent. */
+    /** Sends a predicted flush after a change has been sequenced and sent. */
     void sequenced() {
         if (predictor.expects(writes.lastSeq())) {
             begin(List.of());
@@ -102,9 +104,7 @@ final class Flushes {
         }
     }
 
-    /**
-     * Sends the open flushes that {@code session} has not answered; after the writes they cover.
-     */
+    /** Resends the flushes that a mirror has not answered. Call it after resending the writes. */
     void resend(MirrorSession session) {
         open.forEach((id, flush) -> {
             if (!flush.answered().contains(session.mirror())) {
@@ -121,7 +121,7 @@ final class Flushes {
         }
     }
 
-    /** Whether some flush has waited for {@code session} since before {@code then}. */
+    /** Whether a flush has been waiting for this mirror since before {@code then}. */
     boolean waitsSince(MirrorSession session, long then) {
         for (Flush flush : open.values()) {
             if (flush.askedAt() - then < 0 && !flush.answered().contains(session.mirror())) {
@@ -131,7 +131,7 @@ final class Flushes {
         return false;
     }
 
-    /** Answers what is done. */
+    /** Replies to the flushes that are complete. */
     void advance() {
         if (open.isEmpty()) {
             return;
@@ -153,7 +153,9 @@ final class Flushes {
         done.forEach(reply -> reply.done(Done.DONE));
     }
 
-    /** Members may hold an earlier coordinator's last change under different epochs. */
+    /**
+     * Reports the flush. An earlier coordinator's change gets epoch 0: members may differ in it.
+     */
     private void report() {
         long epoch = durable >= writes.firstSeq() ? state.epoch : 0;
         state.port.flushed(

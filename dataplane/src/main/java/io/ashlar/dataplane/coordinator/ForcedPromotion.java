@@ -10,16 +10,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes a mirror whole with which an extent goes on by an operator's override (P6). What a resync
- * had not brought it yet is old, and from now on it is what the extent holds: 1. each such block is
- * copied onto itself, with the next seq, so that it counts as changed to every other mirror, for
- * those may hold something newer under a lower one; the copy also ends its being stale; 2. all is
- * made durable. Only then the activation may be proposed. A crash on the way leaves the rest stale
- * for the next takeover, which gives it the same seq.
+ * Promotes a stale mirror that an operator's override has chosen (P6). Its stale blocks become the
+ * extent's content.
  *
- * <p>A block that cannot be read cannot be copied, and keeps its old seq; so does one that a clone
- * has from its origin, for with a seq it would be the clone's own ({@link #complete}). After a
- * crash nothing tells which ones these were: a clone is never complete.
+ * <ol>
+ *   <li>Each stale block is copied onto itself under the next seq. This clears its stale mark and
+ *       makes other mirrors, which may hold newer data under a lower seq, resync it.
+ *   <li>The mirror is flushed. Only then may the activation be proposed.
+ * </ol>
+ *
+ * <p>After a crash, the next takeover finds the remaining blocks stale and gives them the same seq.
+ *
+ * <p>An unreadable block keeps its old seq. So does a block that a clone inherits, because a new
+ * seq would make it the clone's own. After a crash these blocks cannot be identified, so the
+ * promotion of a clone never counts as {@link #complete}.
  */
 final class ForcedPromotion {
 
@@ -32,9 +36,9 @@ final class ForcedPromotion {
     private boolean complete;
 
     /**
-     * Of a mirror that answered a fence.
+     * Prepares the promotion of a mirror that has answered a fence.
      *
-     * @param end of the extent's own history: no mirror has a change behind it
+     * @param end the last position of the extent's history; no kept mirror has a later change
      */
     ForcedPromotion(ExtentState state, MirrorSession member, Position end) {
         this.state = state;
@@ -47,7 +51,8 @@ final class ForcedPromotion {
     void begin() {
         state.port.noted(new Note.MirrorAdopted(state.extent(), member.mirror(), stale.size()));
         if (state.snapshots() && !stale.isEmpty()) {
-            // What they see of its stale blocks nobody has: they end in this extent.
+            // No mirror has the snapshots' versions of the stale blocks, so drop the snapshots
+            // here.
             request = state.nextRequest();
             state.send(
                     member,
@@ -62,7 +67,7 @@ final class ForcedPromotion {
         return durable;
     }
 
-    /** Whether every stale block counts as changed now. */
+    /** Whether every stale block now counts as changed. */
     boolean complete() {
         return complete;
     }
@@ -102,7 +107,7 @@ final class ForcedPromotion {
         state.send(member, new MirrorRequest.CopyPage(request, renewed));
     }
 
-    /** Nobody else has what cannot be read here: it stays so, and reads of it fail. */
+    /** Skips unreadable blocks. No other copy exists, so reads of them will fail. */
     private void leaveOut(long[] bad) {
         complete = false;
         for (long block : bad) {

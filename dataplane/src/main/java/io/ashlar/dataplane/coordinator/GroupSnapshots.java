@@ -16,14 +16,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * This volume's part in snapshots of several volumes at one instant (protocol.md): 1. it says that
- * it is ready; 2. when all are, it holds new changes back, and says so; 3. when all do, it cuts and
- * lets them go. Whoever has held them for too long lets them go without a cut, gives the whole
- * group up, and refuses to cut when it hears late that all held.
+ * One volume's side of a crash-consistent snapshot of several volumes (protocol.md, "Snapshots").
+ *
+ * <ol>
+ *   <li>It reports that it is ready.
+ *   <li>When all volumes are ready, it holds back new changes and reports that.
+ *   <li>When all volumes hold, it sets its snapshot point and releases the changes.
+ * </ol>
+ *
+ * <p>After {@link #MAX_HOLD} it releases the changes without a snapshot point and aborts the group.
+ * It sets no snapshot point later, even if it then learns that all volumes were holding.
  */
 final class GroupSnapshots {
 
-    /** So long clients wait at most. */
+    /** The longest time for which clients' changes are held back. */
     static final Duration MAX_HOLD = Duration.ofMillis(500);
 
     private final VolumeId volume;
@@ -36,10 +42,10 @@ final class GroupSnapshots {
     private final Map<SnapshotId, Long> holding = new LinkedHashMap<>();
 
     /**
-     * There are none yet.
+     * Creates the participant.
      *
-     * @param possible whether one could be taken now; asked again and again while one is due
-     * @param cut takes it
+     * @param possible whether a snapshot could be taken now; polled while one is due
+     * @param cut sets the snapshot point
      */
     GroupSnapshots(
             VolumeId volume,
@@ -56,12 +62,12 @@ final class GroupSnapshots {
         this.port = port;
     }
 
-    /** A snapshot of a group could be taken now. */
+    /** Joins a group snapshot that this volume could take now. */
     void begin(SnapshotRow row) {
         SnapshotGroup group = row.group().orElseThrow();
         switch (group.stage()) {
             case PLANNED, READY -> advance(row.id(), Stage.READY);
-            // Its changes went on when the coordinator before ended: there is no such instant.
+            // Changes resumed when the previous coordinator ended, so the common instant is gone.
             case HOLDING -> giveUp(row.id(), "the volume's coordinator has changed");
             case CUT, TAKEN -> {}
         }
@@ -71,7 +77,7 @@ final class GroupSnapshots {
         port.advance(new Command.AdvanceSnapshot(volume, id, epoch, stage));
     }
 
-    /** All coordinators of the group are as far as this one said that it was. */
+    /** Called when all coordinators of the group have reached the stage that this one reported. */
     void advanced(SnapshotId id, Stage stage) {
         if (stage == Stage.READY) {
             due.add(id);
@@ -82,17 +88,17 @@ final class GroupSnapshots {
         }
     }
 
-    /** The tables plan these: what is due for others is not any more. */
+    /** Forgets due snapshots that are no longer planned. */
     void planned(Set<SnapshotId> ids) {
         due.retainAll(ids);
     }
 
-    /** Time has passed. */
+    /** Starts holding changes for due snapshots, and enforces the timeout. */
     void tick() {
         for (SnapshotId id : List.copyOf(due)) {
             if (possible.test(id)) {
                 due.remove(id);
-                // Clients wait since the first group has begun.
+                // The timeout counts from the first group, because clients have waited since then.
                 holding.put(id, holding.values().stream().min(Long::compare).orElseGet(port::now));
                 extents.forEach(extent -> extent.hold(true));
                 advance(id, Stage.HOLDING);
@@ -108,7 +114,7 @@ final class GroupSnapshots {
         }
     }
 
-    /** Somebody has given the group up. */
+    /** Called when the group was aborted elsewhere. */
     void over(SnapshotId id) {
         due.remove(id);
         releaseWrites(id);
@@ -120,7 +126,7 @@ final class GroupSnapshots {
         }
     }
 
-    /** Ends all snapshots of the group: what was cut for it never counts. */
+    /** Aborts all snapshots of the group. Snapshot points that were already set are never used. */
     void giveUp(SnapshotId id, String reason) {
         port.giveUp(new Command.GiveUpSnapshot(volume, id, reason));
     }

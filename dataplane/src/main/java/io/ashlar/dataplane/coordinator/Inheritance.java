@@ -14,12 +14,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one extent of a clone has from its origin: every block that was never changed. After a
- * takeover the members list those that were; from then on they are noted as they are committed.
+ * Tracks which blocks of one extent a clone inherits from its origin: all that were never changed.
+ * After a takeover the members list their changed blocks. From then on, each commit adds to the
+ * list.
  *
- * <p>A member also lists what it lost, whether that was changed or not: only what all of them list
- * counts. A list may name a change that is not on all mirrors yet, so it counts when those are that
- * had a seq as it came.
+ * <p>A member also lists blocks that it has lost, changed or not, so only the intersection of all
+ * lists counts. A list may include an uncommitted change, so it is used only once all changes that
+ * had a seq on its arrival are committed.
  */
 final class Inheritance {
 
@@ -35,9 +36,9 @@ final class Inheritance {
     private long countsFrom;
 
     /**
-     * Of an extent.
+     * Creates the tracker for an extent.
      *
-     * @param firstBlock of the extent, in the volume
+     * @param firstBlock the extent's first block in the volume
      */
     Inheritance(ExtentState state, BlockSource origin, long firstBlock) {
         this.state = state;
@@ -51,7 +52,7 @@ final class Inheritance {
         return !listed && !over;
     }
 
-    /** Asks the members for their lists, and waits for those that will still be members. */
+    /** Requests the lists, and finishes once all members that are not suspect have replied. */
     void advance() {
         if (!listing()) {
             return;
@@ -75,12 +76,12 @@ final class Inheritance {
         }
     }
 
-    /** The session with a mirror is over. */
+    /** Called when the session with a mirror has ended. */
     void lost(MirrorSession session) {
         asked.remove(session);
     }
 
-    /** True if this was an answer; {@code lastSeq} is that of the newest change. */
+    /** Returns true if the reply was expected here. {@code lastSeq} is the newest change's seq. */
     boolean received(MirrorSession session, MirrorReply.Changed reply, long lastSeq) {
         if (!asked.remove(session, reply.id())) {
             return false;
@@ -98,7 +99,7 @@ final class Inheritance {
         return true;
     }
 
-    /** Whether it is known what is inherited, now that changes up to a seq are committed. */
+    /** Whether the inherited blocks are known, given the highest committed seq. */
     boolean known(long committed) {
         return over || (listed && committed >= countsFrom);
     }
@@ -109,18 +110,18 @@ final class Inheritance {
         }
     }
 
-    /** From now on what was never changed is zeros. */
+    /** Ends inheritance. From now on, unwritten blocks read as zeros. */
     void over() {
         over = true;
         own.clear();
     }
 
-    /** Whether a block has its content from the origin, as far as is known. */
+    /** Whether a block is inherited, as far as is known. */
     boolean inherited(long block) {
         return !over && !own.contains(block);
     }
 
-    /** What a read that is sent now has from the origin, if anything. */
+    /** Returns the inherited part of a read that is sent now, if there is one. */
     Optional<InheritedRead> of(BlockRange range) {
         if (over || own.containsAll(range)) {
             return Optional.empty();
@@ -134,7 +135,7 @@ final class Inheritance {
         return Optional.of(new InheritedRead(range.count(), inherited));
     }
 
-    /** Fetches it; {@code then} hears when it is there, or why it is not. */
+    /** Reads the inherited part from the origin. */
     void fetch(PendingRead read, InheritedRead inherited, Reply<InheritedRead> then) {
         long first = firstBlock + read.range().first() + inherited.from();
         int count = inherited.to() - inherited.from();

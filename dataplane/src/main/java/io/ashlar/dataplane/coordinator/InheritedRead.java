@@ -7,8 +7,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one read, or survey, that an extent has from its origin. Which blocks those are is
- * fixed at the moment when the read is sent: what it finds of others may be newer, of these not.
+ * The part of one read or block status query that a clone serves from its origin. The set of blocks
+ * is fixed when the read is sent: the read may see later writes to other blocks, but not to these.
  */
 final class InheritedRead {
 
@@ -18,10 +18,10 @@ final class InheritedRead {
     private byte @Nullable [] kinds;
 
     /**
-     * Nothing has arrived.
+     * Creates the part before its data has arrived.
      *
-     * @param count of blocks that the read asks for
-     * @param blocks those of them that are inherited, counted from the read's first
+     * @param count the number of blocks in the whole read
+     * @param blocks the inherited blocks, relative to the first block of the read
      */
     InheritedRead(int count, BitSet blocks) {
         this.count = count;
@@ -49,18 +49,18 @@ final class InheritedRead {
         return blocks.length();
     }
 
-    /** Whether no mirror has any part of what is read. */
+    /** Whether every block of the read is inherited. */
     boolean whole() {
         return blocks.cardinality() == count;
     }
 
-    /** It arrived. */
+    /** Stores the origin's reply. */
     InheritedRead with(Payload found) {
         payload = found;
         return this;
     }
 
-    /** It arrived. */
+    /** Stores the origin's reply. */
     InheritedRead with(byte[] found) {
         kinds = found;
         return this;
@@ -70,7 +70,7 @@ final class InheritedRead {
         return payload != null || kinds != null;
     }
 
-    /** What is read, of {@code own} blocks and inherited ones. */
+    /** Merges the inherited blocks into the clone's {@code own} blocks. */
     Payload over(@Nullable Payload own) {
         Payload from = payload;
         if (from == null) {
@@ -98,7 +98,7 @@ final class InheritedRead {
         return new Payload(bytes, checksums);
     }
 
-    /** As {@link #over(Payload)}, of kinds. */
+    /** Like {@link #over(Payload)}, for block status. */
     byte[] over(byte @Nullable [] own) {
         byte[] from = kinds;
         if (from == null) {

@@ -7,10 +7,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a snapshot of a clone shows: the blocks that the clone had of its own, and those of its
- * origin where it had none.
+ * The content of a clone's snapshot: the clone's own blocks, layered over those of its origin.
  *
- * @param own tells blocks that were never changed as {@link PageImage#ABSENT}
+ * @param own reports blocks that were never changed as {@link PageImage#ABSENT}
  */
 public record LayeredBlocks(BlockSource own, BlockSource origin) implements BlockSource {
 

@@ -6,16 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where a volume's blocks are: cuts a range of the volume at the borders of extents and records.
+ * Maps a volume's blocks to extents, and splits ranges at extent boundaries and a maximum length.
  */
 final class Layout {
 
     /**
-     * A part of a range that lies in one extent.
+     * The part of a range that lies in one extent.
      *
-     * @param extent its index in the volume
-     * @param range within the extent
-     * @param at first block of the part, counted from the start of the whole range
+     * @param extent the extent's index in the volume
+     * @param range the blocks within the extent
+     * @param at the offset of this piece in the whole range, in blocks
      */
     record Piece(int extent, BlockRange range, long at) {}
 
@@ -35,7 +35,9 @@ final class Layout {
         return index * extentBlocks;
     }
 
-    /** The pieces of {@code count} blocks from {@code first}, none longer than {@code longest}. */
+    /**
+     * Splits {@code count} blocks from {@code first} into pieces of at most {@code longest} blocks.
+     */
     List<Piece> split(long first, long count, int longest) {
         List<Piece> pieces = new ArrayList<>(1);
         long at = 0;

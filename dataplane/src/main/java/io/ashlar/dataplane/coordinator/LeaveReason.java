@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.coordinator;
 
-/** Why a member leaves the in-sync set, in the words of logs. */
+/** The reason why a member leaves the in-sync set, with its text for the log. */
 enum LeaveReason {
     LOST("its device failed, is full or lost data"),
     ROLLED_BACK("it was rolled back to an older state"),

@@ -7,16 +7,16 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What one event loop knows of the servers that it has links to, and of its own pauses
- * (protocol.md, "Failure detection"). Shared by the loop's coordinators. Time is passed in, as
- * nanoseconds of a monotonic clock. Only the choice of when to remove a mirror rests on it.
+ * Records when one event loop last received data from each linked server, and when the loop itself
+ * was paused (protocol.md, "Failure detection"). The loop's coordinators share it. Times are
+ * nanoseconds of a monotonic clock. It affects only when a mirror is removed, never safety.
  */
 public final class Liveness {
 
-    /** A loop that is late by more than this counts as paused for the remainder. */
+    /** Any delay of the loop beyond this counts as a pause. */
     private static final long TOLERATED_DELAY = Duration.ofMillis(200).toNanos();
 
-    /** The loop runs for the tolerated delay between two pauses: these span 12 s of that. */
+    /** Pauses are at least the tolerated delay apart, so this many cover 12 s of running time. */
     private static final int MAX_PAUSES = 64;
 
     private enum State {
@@ -44,7 +44,7 @@ public final class Liveness {
     private boolean ticking;
     private long dueAt;
 
-    /** The loop runs now, and will say so again at {@code next} unless it is paused. */
+    /** Records that the loop is running, and is due to call this again at {@code next}. */
     public void running(long now, long next) {
         if (paused(now)) {
             pauses.addFirst(new Pause(dueAt + TOLERATED_DELAY, now));
@@ -61,26 +61,26 @@ public final class Liveness {
     }
 
     /**
-     * A link is being made: for the first time, after a break, or to a server whose kernel has
-     * accepted the connection. A server's silence counts from the first call.
+     * Records a connection attempt in progress, including one that the remote kernel has accepted.
+     * A server's silence counts from the first call.
      */
     public void connecting(ServerId server, long now) {
         link(server, now).state = State.CONNECTING;
     }
 
-    /** An attempt to connect has failed, for example because no process listens. */
+    /** Records a failed connection attempt, for example because no process listens. */
     public void connectFailed(ServerId server, long now) {
         link(server, now).state = State.FAILED;
     }
 
-    /** Something has come over an established link: a greeting, a reply or a {@code PONG}. */
+    /** Records that a handshake, a reply or a {@code PONG} arrived over an established link. */
     public void heard(ServerId server, long now) {
         Link link = link(server, now);
         link.state = State.UP;
         link.heardAt = now;
     }
 
-    /** The server has answered a probe: its process runs, whatever its link does. */
+    /** Records an answered probe: the server's process runs, whatever the state of its link. */
     public void probed(ServerId server, long now) {
         link(server, now).heardAt = now;
     }
@@ -94,7 +94,7 @@ public final class Liveness {
         return link;
     }
 
-    /** Whether a link is being made, and the last attempt has not failed. */
+    /** Whether a connection attempt is in progress. */
     boolean isConnecting(ServerId server) {
         Link link = links.get(server);
         return link != null && link.state == State.CONNECTING;
@@ -106,7 +106,7 @@ public final class Liveness {
         return link == null || link.heardAt - ago(time, now) < 0;
     }
 
-    /** The instant since which the loop has run for {@code time}, pauses not counted. */
+    /** Returns the instant since which the loop has run for {@code time}, not counting pauses. */
     long ago(long time, long now) {
         long then = (paused(now) ? dueAt + TOLERATED_DELAY : now) - time;
         for (Pause pause : pauses) {

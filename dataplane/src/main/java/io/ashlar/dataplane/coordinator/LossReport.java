@@ -8,13 +8,13 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * When everybody knows that unflushed writes are gone (P5). A client whose connection broke with
- * the power comes back on a new one, perhaps by way of another coordinator, and nobody can tell it
- * from a new client. So as long as a loss counts as untold in the extents' rows, the first flush of
- * everyone who comes fails at the server that it came to ({@code forward.FailoverVolume}). It
- * counts as told when a flush was done, whose client has heard of it, and all have had {@link
- * Timing#LOSS_GRACE} to come back. A client may hear of one loss twice, and one that lost nothing
- * may hear of it; none is left in ignorance.
+ * Decides when a loss of unflushed writes counts as reported to all clients (P5).
+ *
+ * <p>A client that reconnects after a power failure, perhaps to another server, cannot be told from
+ * a new client. So while the extent rows mark a loss as unreported, {@code forward.FailoverVolume}
+ * fails the first flush of every client. The loss counts as reported once a client has flushed and
+ * the volume has been served for {@link Timing#LOSS_GRACE}. A client may be told twice, or be told
+ * although it lost nothing.
  */
 final class LossReport {
 
@@ -30,19 +30,21 @@ final class LossReport {
         this.port = port;
     }
 
-    /** The volume is served from now on. */
+    /** Called when the volume starts serving. */
     void begin(Collection<ExtentRow> rows) {
         unreported = rows.stream().anyMatch(ExtentRow::lossUntold);
         servingSince = port.now();
         recordedAt = servingSince;
     }
 
-    /** A client's flush is done. */
+    /** Called when a client's flush has completed. */
     void flushed() {
         reported = true;
     }
 
-    /** Has it recorded, once it is due, until the rows say so. */
+    /**
+     * Proposes to record the loss as reported once that is due, and retries until the rows show it.
+     */
     void tick(Supplier<Collection<ExtentRow>> current, long epoch) {
         long now = port.now();
         if (!unreported

@@ -14,12 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in sync: proposes the removal of a member that is gone, stalled or slow, and the addition
- * of one that has caught up; one proposal at a time (protocol.md, "Who is in sync", H1, H20).
+ * Changes an extent's in-sync set, one proposal at a time. It removes members that are failed,
+ * unreachable, slow or retiring, and adds mirrors that have caught up (protocol.md, "Who is in
+ * sync", H1, H20).
  */
 final class Membership {
 
-    /** A mirror whose device is full, or that was gone, rests so long, then twice as long. */
+    /** The first backoff of a full or unreachable mirror. It doubles with each failure. */
     private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(1);
 
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
@@ -30,16 +31,16 @@ final class Membership {
     private final SlowMirrors slow = new SlowMirrors();
     private final MirrorBackoff full = new MirrorBackoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
-    /** Clients wait at each break of a link that comes and goes. */
+    /** Keeps a mirror with a flapping link out of the set, because each break stalls clients. */
     private final MirrorBackoff gone = new MirrorBackoff(INITIAL_BACKOFF, MAX_BACKOFF);
 
     private final Set<MirrorId> lost = new HashSet<>();
     private Command.@Nullable MemberChange proposed;
 
-    /** Members that are to be removed when others have been heard, until the reason is gone. */
+    /** Members whose removal waits for a fresh reply from another member. */
     private final Map<MirrorId, Due> leaving = new HashMap<>();
 
-    /** Why, and since when nothing else was in the way. */
+    /** The reason for a removal, and the time since which only a fresh reply is missing. */
     private record Due(LeaveReason why, long since) {}
 
     Membership(ExtentState state, Writes writes, Flushes flushes) {
@@ -48,31 +49,31 @@ final class Membership {
         this.flushes = flushes;
     }
 
-    /** A member's device lost data or refuses: it has to leave, whatever its link says. */
+    /** Marks a member for removal because its device failed or lost data. */
     void mustLeave(MirrorSession session) {
         lost.add(session.mirror());
     }
 
-    /** A mirror's device refused what it was sent for want of room. */
+    /** Starts the backoff of a mirror whose device is out of space. */
     void foundFull(MirrorSession session) {
         if (full.begin(session.mirror(), state.now())) {
             state.port.noted(new Note.MirrorFull(state.extent(), session.mirror()));
         }
     }
 
-    /** Whether one whose device was full may be tried again. */
+    /** Whether the backoff of a full mirror has ended. */
     boolean mayTry(MirrorSession session) {
         return full.over(session.mirror(), state.now());
     }
 
-    /** Whether nobody is left who could go on alone. */
+    /** Whether every required mirror is marked for removal. */
     boolean allMustLeave() {
         return state.required().stream().allMatch(session -> lost.contains(session.mirror()));
     }
 
     /**
-     * Whether a target that has caught up may join: one that was slow, or gone again and again, has
-     * to rest.
+     * Whether a target that has caught up may join. One that was slow or unreachable must wait for
+     * its backoff.
      */
     boolean mayJoin(MirrorSession target, long laggedAt) {
         return proposed == null
@@ -84,7 +85,7 @@ final class Membership {
         return proposed != null;
     }
 
-    /** Proposes to add a target that is ready and promised. */
+    /** Proposes to add a target that is durable and has granted a read lease. */
     void add(MirrorSession target) {
         propose(
                 new Command.AddMember(
@@ -92,8 +93,8 @@ final class Membership {
     }
 
     /**
-     * Proposes at most one removal, if one is due and safe: on the word of those who remain, given
-     * after the reason arose. What they had said before may be what the last of them said.
+     * Proposes at most one removal, if one is due and safe. A remaining member must have replied
+     * after the reason arose, because it may have died since its last reply (H22).
      */
     void removeIfDue() {
         if (!mayRemove()) {
@@ -126,13 +127,13 @@ final class Membership {
         return proposed == null && state.row().inSync().size() > 1;
     }
 
-    /** Whether a member is to leave, for which the others' promises must hold. */
+    /** Whether a removal is due. It needs valid read leases from the other members. */
     boolean removalDue() {
         return mayRemove()
                 && state.required().stream().anyMatch(session -> whyRemove(session).isPresent());
     }
 
-    /** A mirror has renewed its promise: a removal may have waited for it. */
+    /** Called when a mirror has renewed its read lease, which a removal may be waiting for. */
     void readLeaseRenewed() {
         if (!leaving.isEmpty()) {
             removeIfDue();
@@ -189,7 +190,7 @@ final class Membership {
                 if (slow(session)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
-                // Only when its replacement is in sync: a move never lowers redundancy.
+                // Only once its replacement is in sync, so that a move never lowers redundancy.
                 yield state.retiring(session) && state.enoughNonRetiring()
                         ? Optional.of(LeaveReason.RETIRING)
                         : Optional.empty();
@@ -197,7 +198,7 @@ final class Membership {
         };
     }
 
-    /** Slowness alone never takes a volume below its policy. */
+    /** Slowness alone never takes the in-sync set below the volume's minimum. */
     private boolean slow(MirrorSession session) {
         if (state.row().inSync().size() <= state.policy.minInSync()) {
             return false;
@@ -207,9 +208,9 @@ final class Membership {
     }
 
     /**
-     * If nobody who remains can be shown to hold every open write, the one to go might be the one
-     * that was right (H20). Others that are due to leave themselves are no reason to keep it: two
-     * mirrors lost at once would else keep each other in the set for ever.
+     * Whether a remaining member holds every uncommitted write. If none does, the leaving mirror
+     * might be the only healthy one (H20). Members that are due to leave too are ignored; otherwise
+     * two mirrors that fail together would keep each other in the set for ever.
      */
     private boolean othersHoldEverything(MirrorSession leaving, LeaveReason why) {
         boolean someoneDoes = false;
@@ -218,7 +219,7 @@ final class Membership {
                 continue;
             }
             if (holdsEverything(session, why)) {
-                someoneDoes |= state.member(session); // one that joins may yet fail to
+                someoneDoes |= state.member(session); // a joining mirror may still fail to join
             } else if (!state.member(session) || whyRemove(session).isEmpty()) {
                 return false;
             }
@@ -226,7 +227,9 @@ final class Membership {
         return someoneDoes;
     }
 
-    /** Its promise holds: after a sleep of this coordinator it has been heard again. */
+    /**
+     * Also requires a valid read lease, so that a paused coordinator must get a new reply first.
+     */
     private boolean holdsEverything(MirrorSession session, LeaveReason why) {
         return session.ready()
                 && !session.suspect()
@@ -235,7 +238,7 @@ final class Membership {
                 && session.silentFor(state.now()) <= state.timing.stallLimit();
     }
 
-    /** A mirror that retires holds no write up, so some write may be on its way at every look. */
+    /** A retiring mirror blocks no writes, so there may always be one in flight. Allow some lag. */
     private boolean keepsUp(MirrorSession session) {
         return state.now() - writes.lacksSince(session) <= state.timing.stallLimit();
     }
@@ -247,11 +250,11 @@ final class Membership {
     }
 
     /**
-     * The metadata group answered. The identical proposal may have been sent more than once, so a
-     * set version that moved means that it was applied: nobody else may change the set under this
-     * lease.
+     * Handles the metadata group's answer. A proposal may have been sent more than once, so a
+     * changed set version means that it was applied: only this coordinator can change the set under
+     * its lease.
      *
-     * @return false if the lease is no longer this coordinator's
+     * @return false if this coordinator has lost the lease
      */
     boolean answered(Command.MemberChange change, Answer.MemberResult result) {
         if (!change.equals(proposed)) {

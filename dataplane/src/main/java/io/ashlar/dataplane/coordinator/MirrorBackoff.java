@@ -5,13 +5,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Mirrors that are left alone for a while after something went wrong with them, each time twice as
- * long if it does so again soon.
- */
+/** Exponential backoff for each mirror. The delay doubles if the mirror fails again soon. */
 final class MirrorBackoff {
 
-    /** One that nothing happened to for so many rests is forgiven. */
+    /** The delay is reset after this many times its length without a failure. */
     private static final int RESET_AFTER = 10;
 
     private record Backoff(long since, long length) {}
@@ -25,7 +22,7 @@ final class MirrorBackoff {
         this.longest = longest.toNanos();
     }
 
-    /** It went wrong: a rest begins. True if it did not go wrong before of late. */
+    /** Starts a backoff after a failure. Returns true if there was no recent failure before. */
     boolean begin(MirrorId mirror, long now) {
         Backoff before = backoffs.get(mirror);
         if (before == null || now - before.since() >= RESET_AFTER * before.length()) {
@@ -36,12 +33,12 @@ final class MirrorBackoff {
         return false;
     }
 
-    /** Whether it ever rested. */
+    /** Whether the mirror has ever had a backoff. */
     boolean any(MirrorId mirror) {
         return backoffs.containsKey(mirror);
     }
 
-    /** Whether it need not be left alone now. */
+    /** Whether the mirror has no backoff running. */
     boolean over(MirrorId mirror, long now) {
         Backoff backoff = backoffs.get(mirror);
         return backoff == null || now - backoff.since() >= backoff.length();

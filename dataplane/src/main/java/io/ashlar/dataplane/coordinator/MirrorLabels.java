@@ -23,7 +23,7 @@ final class MirrorLabels {
         this.view = view;
     }
 
-    /** Empty for a deleted volume: its row has lost the origin although nothing was copied. */
+    /** Empty for a deleted volume, whose row has lost the origin although nothing was copied. */
     Optional<Lineage> lineage(int extentIndex) {
         return view.volume().deleted()
                 ? Optional.empty()
@@ -64,7 +64,7 @@ final class MirrorLabels {
         extent.label = extent.label.withLineage(lineage);
         for (MirrorSession session : extent.sessions()) {
             if (session.ready()) {
-                // By this flag a mirror outside the in-sync set knows to keep its lineage.
+                // This flag tells a mirror outside the in-sync set to keep its lineage.
                 boolean mayCreate = !extent.member(session);
                 extent.send(
                         session,

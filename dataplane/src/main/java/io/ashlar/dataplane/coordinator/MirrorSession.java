@@ -12,18 +12,18 @@ import io.ashlar.metadata.model.LocationRow;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** What the coordinator knows of one mirror of the extent, and its session with it. */
+/** The coordinator's session with one mirror of an extent, and what it knows about that mirror. */
 final class MirrorSession {
 
-    /** Where the session stands. */
+    /** The state of the session. */
     enum State {
-        /** None; the link may be down. */
+        /** There is no session. The link may be down. */
         NONE,
-        /** {@code Fence} is sent. */
+        /** {@code Fence} has been sent. */
         FENCING,
-        /** {@code Fenced} has come: requests may be sent. */
+        /** {@code Fenced} has arrived, so requests may be sent. */
         READY,
-        /** The mirror answered that it cannot serve; tried again later. */
+        /** The mirror reported an error. It is fenced again later. */
         FAILED
     }
 
@@ -36,19 +36,19 @@ final class MirrorSession {
     /** Whether the mirror is on the coordinator's own server. */
     private final boolean local;
 
-    /** Whether its server's session was alive when the lease was granted. */
+    /** Whether its server had a live metadata session when the lease was granted. */
     private final boolean expected;
 
-    /** Unanswered in this session, oldest first. */
+    /** The unanswered read lease requests of this session, oldest first. */
     private final ArrayDeque<Ask> asks = new ArrayDeque<>();
 
-    /** Of the session; each change forgets its asks and reads. */
+    /** Each state change forgets the read lease requests and reads in flight. */
     private State state = State.NONE;
 
-    /** Whether the link to its server is up; without it there is no session. */
+    /** Whether the link to its server is up. There is no session without it. */
     private boolean linkUp;
 
-    /** The number of the latest session; it only grows. Answers with another are dropped. */
+    /** The latest session number. It only increases. Replies with another number are dropped. */
     private long conn;
 
     /** When {@link #state} was last set. */
@@ -60,52 +60,56 @@ final class MirrorSession {
     /** The highest seq that it knew to be committed at the last {@code Fenced}; 0 if unknown. */
     private long floor;
 
-    /** Whether it may have lost unflushed changes; until it is activated or resynced. */
+    /** Whether it may have lost unflushed changes. An activation or a resync clears it. */
     private boolean suspect;
 
     /** Blocks that an earlier resync left to copy, as of the last {@code Fenced}. */
     private BlockSet stale = new BlockSet();
 
-    /** Every change up to this seq is appended there. Only a fence or a resync sets it back. */
+    /** The mirror has appended every change up to this seq. Only a fence or a resync lowers it. */
     private long acked;
 
-    /** Until when its promise is relied on; it only grows, and outlives sessions. */
+    /** The end of the read lease. It only increases, and outlives sessions. */
     private long readLeaseUntil;
 
-    /** Whether it has ever promised, so that {@link #readLeaseUntil} is a time. */
+    /** Whether a read lease was ever granted, so that {@link #readLeaseUntil} is valid. */
     private boolean everGranted;
 
-    /** When a promise was last asked for; long ago in a new session. */
+    /** When a read lease was last requested; far in the past for a new session. */
     private long askedAt;
 
-    /** Whether it has answered an ask in this session, so that {@link #heardAt} is a time. */
+    /** Whether an {@code Ask} was answered in this session, so that {@link #heardAt} is valid. */
     private boolean heard;
 
-    /** When the latest ask that it answered was sent. */
+    /** When the latest answered {@code Ask} was sent. */
     private long heardAt;
 
-    /** The id of the next ask; never used twice. */
+    /** The id of the next {@code Ask}. Ids are never reused. */
     private long nextAsk = 1;
 
-    /** What its device last said that it has room for; unbounded before. */
+    /** The free space that its device last reported; unlimited before the first report. */
     private long freeBytes = Long.MAX_VALUE;
 
-    /** Whether that was said before the extent fell idle: others may have filled the device. */
+    /**
+     * Whether that report predates an idle period, in which other volumes may have used the space.
+     */
     private boolean freeSpaceOutdated;
 
-    /** Bytes of that room which unacknowledged changes take; exact only while room is scarce. */
+    /** The space that unacknowledged changes will take. Exact only while space is low. */
     private long bytesInFlight;
 
-    /** Reads without an answer in this session. */
+    /** The number of reads in flight in this session. */
     private int reading;
 
-    /** Whether a read was ever taken from it, so that {@link #readTimedOutAt} is a time. */
+    /** Whether a read has ever timed out here, so that {@link #readTimedOutAt} is valid. */
     private boolean readTimedOut;
 
-    /** When a read last went elsewhere because it had waited here. */
+    /** When a read last timed out here and was sent to another mirror. */
     private long readTimedOutAt;
 
-    /** Its sessions have numbers above {@code sessionNumberBase}. */
+    /**
+     * Creates the state for a mirror. Its session numbers start above {@code sessionNumberBase}.
+     */
     MirrorSession(
             LocationRow location,
             boolean local,
@@ -135,7 +139,7 @@ final class MirrorSession {
         return local;
     }
 
-    /** Whether its server's session was alive when the lease was granted. */
+    /** Whether its server had a live metadata session when the lease was granted. */
     boolean expected() {
         return expected;
     }
@@ -156,7 +160,7 @@ final class MirrorSession {
         return conn;
     }
 
-    /** The link came up or went down; either ends the session. */
+    /** Ends the session because the link came up or went down. */
     void link(boolean up, long now) {
         linkUp = up;
         become(State.NONE, now);
@@ -167,7 +171,7 @@ final class MirrorSession {
         become(State.NONE, now);
     }
 
-    /** {@code Fence} is being sent: a new session number. */
+    /** Returns a new session number for a {@code Fence} that is about to be sent. */
     long fencing(long now) {
         become(State.FENCING, now);
         return ++conn;
@@ -196,19 +200,20 @@ final class MirrorSession {
         reading = 0;
     }
 
-    /** How long the session has stood where it stands. */
+    /** How long the session has been in its current state. */
     long inStateFor(long now) {
         return now - stateSince;
     }
 
-    /** As of the last {@code Fenced}. */
+    /** The end of its journal, as of the last {@code Fenced}. */
     Position last() {
         return last;
     }
 
     /**
-     * Up to which seq its changes are the extent's own. Those above its floor may come from a
-     * coordinator that was restored with its memory, and gave out their positions twice (H35).
+     * Returns the highest seq up to which the mirror agrees with the extent's history. Changes
+     * above its floor are not trusted: a coordinator that was restored with its memory may have
+     * reused their positions (H35).
      */
     long lastShared(List<EpochStart> history) {
         long shared = SharedHistory.lastShared(last, history);
@@ -227,7 +232,7 @@ final class MirrorSession {
         return stale;
     }
 
-    /** Every change up to this seq is appended there. */
+    /** The mirror has appended every change up to this seq. */
     long acked() {
         return acked;
     }
@@ -246,7 +251,7 @@ final class MirrorSession {
         return freeSpaceOutdated;
     }
 
-    /** Its promise is not renewed for now; whoever needs the mirror again asks at once. */
+    /** Stops renewing the read lease. The next use of the mirror requests one at once. */
     void lapse(long now) {
         freeSpaceOutdated = true;
         if (asks.isEmpty()) {
@@ -259,17 +264,17 @@ final class MirrorSession {
         return !asks.isEmpty();
     }
 
-    /** A resync start set the mirror's position. */
+    /** Sets the acknowledged seq at the start of a resync or a roll-forward. */
     void startedAt(long seq) {
         acked = seq;
     }
 
-    /** What room its device had when it last said so, in bytes. */
+    /** The free space that its device last reported, in bytes. */
     long freeBytes() {
         return freeBytes;
     }
 
-    /** What of that is taken by changes that it has not acknowledged ({@link SpaceCheck#cost}). */
+    /** The space that its unacknowledged changes will take ({@link SpaceCheck#cost}). */
     long bytesInFlight() {
         return bytesInFlight;
     }
@@ -278,12 +283,14 @@ final class MirrorSession {
         bytesInFlight = bytes;
     }
 
-    /** Whether it is time to renew the promise. A mirror that is behind is not asked as often. */
+    /**
+     * Whether the read lease is due for renewal: after T/4, or after T if a request is unanswered.
+     */
     boolean askDue(long now, Timing timing) {
         return now - askedAt >= (asked() ? timing.term() : timing.askEvery());
     }
 
-    /** A promise is being asked for; the answer counts from now. */
+    /** Records a read lease request and returns its id. The lease's term counts from now. */
     long ask(long now) {
         askedAt = now;
         asks.add(new Ask(nextAsk, now));
@@ -310,7 +317,7 @@ final class MirrorSession {
         return everGranted && now - readLeaseUntil < 0;
     }
 
-    /** Whether it has answered, in this session, what it was asked at {@code then} or later. */
+    /** Whether it has answered, in this session, an {@code Ask} sent at {@code then} or later. */
     boolean answeredSince(long then) {
         return heard && heardAt - then >= 0;
     }
@@ -321,7 +328,7 @@ final class MirrorSession {
         return oldest == null ? 0 : now - oldest.queuedAt();
     }
 
-    /** Reads under way there. */
+    /** The number of reads in flight. */
     int reading() {
         return reading;
     }
@@ -334,13 +341,13 @@ final class MirrorSession {
         reading = Math.max(0, reading - 1);
     }
 
-    /** A read was taken elsewhere because it had waited there for too long. */
+    /** Records that a read timed out here and was sent to another mirror. */
     void readTimedOut(long now) {
         readTimedOut = true;
         readTimedOutAt = now;
     }
 
-    /** Whether that was a moment ago, so that it is asked only if nobody else can be. */
+    /** Whether a read timed out here recently, so that other mirrors are preferred. */
     boolean slowForReads(long now, Timing timing) {
         return readTimedOut && now - readTimedOutAt < timing.slowLimit();
     }

@@ -3,56 +3,56 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.common.id.ExtentId;
 import io.ashlar.common.id.MirrorId;
 
-/** What a coordinator reports beside its replies, for metrics and logs. */
+/** An event that a coordinator reports for logs and metrics. */
 public sealed interface Note {
 
-    /** An extent is active. */
+    /** An extent was activated. */
     record ExtentActivated(ExtentId extent, long epoch, long firstSeq, boolean lossy)
             implements Note {}
 
     /**
-     * A mirror was in sync, and the extent went on without it when it was activated.
+     * A takeover excluded a mirror from the in-sync set.
      *
-     * @param inSync how many mirrors are left in the set
+     * @param inSync the number of mirrors left in the set
      */
     record MirrorLeftBehind(ExtentId extent, MirrorId mirror, String why, int inSync)
             implements Note {}
 
     /**
-     * An extent is to go on with this mirror by an operator's override.
+     * An operator's override is promoting this mirror.
      *
-     * @param stale how many of its blocks are older than the rest
+     * @param stale the number of its blocks that are out of date
      */
     record MirrorAdopted(ExtentId extent, MirrorId mirror, long stale) implements Note {}
 
     /**
-     * A mirror is about to be taken out of the set.
+     * The removal of a mirror from the in-sync set was proposed.
      *
-     * @param slow whether for nothing worse than being slow
-     * @param moves whether for nothing at all: others took its place
+     * @param slow whether the only reason is that it is slow
+     * @param moves whether it is healthy and was replaced by another mirror
      */
     record RemovalProposed(
             ExtentId extent, MirrorId mirror, String why, boolean slow, boolean moves)
             implements Note {}
 
-    /** A mirror left the set. */
+    /** A mirror left the in-sync set. */
     record MemberRemoved(ExtentId extent, MirrorId mirror) implements Note {}
 
-    /** A mirror has caught up and is in the set. */
+    /** A mirror has caught up and joined the in-sync set. */
     record MemberAdded(ExtentId extent, MirrorId mirror) implements Note {}
 
     /** A resync began. */
     record ResyncStarted(ExtentId extent, MirrorId mirror, long blocks) implements Note {}
 
-    /** A mirror's device has no room for what it was sent; tried again after growing pauses. */
+    /** A mirror's device is out of space. The mirror is retried with exponential backoff. */
     record MirrorFull(ExtentId extent, MirrorId mirror) implements Note {}
 
     /** Blocks were copied to a resyncing mirror. */
     record BlocksCopied(ExtentId extent, MirrorId mirror, int blocks, long left) implements Note {}
 
-    /** A bad block was found, and a good copy sent to the mirror that holds it. */
+    /** A good copy of a corrupt block was sent to the affected mirror. */
     record BlockRepaired(ExtentId extent, MirrorId mirror, long block) implements Note {}
 
-    /** A block that no member can read was needed; it is tried again now and then. */
+    /** A block that had to be copied is unreadable on every member. */
     record BlockUnreadable(ExtentId extent, long block) implements Note {}
 }

@@ -9,27 +9,29 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Copies what a clone inherits into its own mirrors, so that it stands alone. It goes through the
- * volume twice: how much there is to copy decides whether devices have room for it. On the volume's
- * loop.
+ * Flattens a clone by copying its inherited blocks into its own mirrors. A first pass counts the
+ * blocks, to check that the devices have enough free space. A second pass copies them. Runs on the
+ * volume's loop.
  */
 public final class OriginCopy {
 
-    /** How much is looked through at once: holes cost next to nothing. */
+    /** The number of blocks per block status query. Holes cost almost nothing. */
     private static final int SCAN_BLOCKS = 64 * Blocks.PER_PAGE;
 
     private static final long SECOND = 1_000_000_000;
 
-    /** What failed is tried again. */
+    /** The delay after a failed request. */
     private static final long RETRY_DELAY = SECOND;
 
-    /** Others may have made room; mirrors may have come back. */
+    /** The delay before free space is checked again, or completion is reported again. */
     private static final long RECHECK_DELAY = 5 * SECOND;
 
-    /** What cannot be read was perhaps repaired. */
+    /** The delay before a new pass, by which unreadable blocks may have been repaired. */
     private static final long RESTART_DELAY = 60 * SECOND;
 
-    /** So many times what is left to copy has to be free: others need room, too. */
+    /**
+     * Free space must be this multiple of the bytes left to copy, to leave some for other volumes.
+     */
     private static final int FREE_SPACE_FACTOR = 2;
 
     private final ByteAccess volume;
@@ -38,42 +40,42 @@ public final class OriginCopy {
     private final LongSupplier clock;
     private final Runnable copied;
 
-    /** Whether {@link #tick} is running; an answer within it does not enter it again. */
+    /** Whether {@link #tick} is running. Prevents a synchronous reply from re-entering it. */
     private boolean running;
 
-    /** Whether a request is unanswered; there is one at most. */
+    /** Whether a request is in flight. There is at most one. */
     private boolean inFlight;
 
-    /** Nothing is asked for before then. */
+    /** No request is issued before this time. */
     private long pausesUntil;
 
-    /** Whether the first pass is over, which only counts. */
+    /** Whether the counting pass is complete. */
     private boolean counted;
 
-    /** Whether this pass has skipped a page, so that all begins again. */
+    /** Whether this pass has skipped an unreadable page, so that both passes must be repeated. */
     private boolean unreadable;
 
     /** Blocks that were counted and are not copied yet. */
     private long left;
 
-    /** The first block that this pass has not dealt with. */
+    /** The first block that this pass has not processed. */
     private long next;
 
-    /** Inherited data in the range surveyed last, counted from its first block. */
+    /** The inherited data blocks of the last scanned range, relative to its first block. */
     private BitSet found = new BitSet();
 
     /** The first block of that range. */
     private long foundFrom;
 
-    /** The block behind it. */
+    /** The end of that range, exclusive. */
     private long foundTo;
 
     /**
-     * Begins at the first tick.
+     * Creates a copy that starts at the first tick.
      *
-     * @param sizeBytes of the volume
-     * @param copied runs when all of it is on stable storage of the volume's own, and again every
-     *     few seconds: it may count only later
+     * @param sizeBytes the size of the volume
+     * @param copied runs once the copy is durable, and then every 5 s, because the metadata group
+     *     may not accept the report at first
      */
     public OriginCopy(
             ByteAccess volume,
@@ -89,10 +91,10 @@ public final class OriginCopy {
         this.pausesUntil = clock.getAsLong();
     }
 
-    /** Goes on, as far as budget and room let it. */
+    /** Continues as far as the copy budget and free space allow. */
     public void tick() {
         if (running) {
-            return; // an answer came at once
+            return; // called by a synchronous reply
         }
         running = true;
         try {
@@ -102,7 +104,7 @@ public final class OriginCopy {
         }
     }
 
-    /** One step; false if it has to wait for the budget. */
+    /** Takes one step. Returns false if the copy budget is used up. */
     private boolean proceed() {
         if (next < foundTo) {
             int at = found.nextSetBit((int) (next - foundFrom));
@@ -184,7 +186,7 @@ public final class OriginCopy {
         pausesUntil = clock.getAsLong() + nanos;
     }
 
-    /** Goes on after an answer; after a failure not at once, or behind what cannot be read. */
+    /** Continues after a reply. Skips an unreadable page, and delays after any other failure. */
     private final class Next<T> implements Reply<T> {
 
         private final Consumer<T> action;

@@ -8,8 +8,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which blocks of an extent were ever changed. Unlike {@link BlockSet} it takes next to nothing
- * where all of a page is in it, as most of a clone is that is long in use.
+ * The set of an extent's blocks that were ever changed. Unlike {@link BlockSet}, it needs only one
+ * bit for a fully changed page, which is the common case in an old clone.
  */
 final class OwnBlocks {
 
@@ -17,7 +17,7 @@ final class OwnBlocks {
 
     private final BitSet whole = new BitSet();
 
-    /** Of pages that are in it in part. */
+    /** The block masks of partly changed pages. */
     private final long[] @Nullable [] parts;
 
     OwnBlocks(long blocks) {
@@ -66,7 +66,7 @@ final class OwnBlocks {
         return whole.get(page) || (words != null && (words[bit >>> 6] & (1L << bit)) != 0);
     }
 
-    /** Whether every block of a range is in it. */
+    /** Whether every block of a range was changed. */
     boolean containsAll(BlockRange range) {
         long block = range.first();
         while (block < range.end()) {

@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read, or a survey of kinds, on its way: where it was sent, what came back, what it waits for.
+ * A read or block status query in progress: its mirror, its result so far, and what it waits for.
  */
 final class PendingRead {
 
-    /** Called for every bad block that a good copy was found for. */
+    /** Called for every corrupt block for which a good copy was found. */
     interface RepairVisitor {
         void repair(MirrorId mirror, long block, long seq, Payload payload);
     }
@@ -54,7 +54,7 @@ final class PendingRead {
         return new PendingRead(range, null, reply);
     }
 
-    /** Of which kind blocks are on the mirrors, whatever the origin has. */
+    /** Creates a block status query of the mirrors alone, which ignores the origin. */
     static PendingRead ofOwnKinds(BlockRange range, Reply<byte[]> reply) {
         PendingRead read = ofKinds(range, reply);
         read.ownOnly = true;
@@ -73,7 +73,7 @@ final class PendingRead {
         return kindsReply != null;
     }
 
-    /** Its place is behind a change that is open. */
+    /** Orders the read after the change with this seq. */
     void place(long behindSeq) {
         placed = true;
         waitsFor(behindSeq);
@@ -83,7 +83,7 @@ final class PendingRead {
         return placed;
     }
 
-    /** Not before this seq has committed. */
+    /** The seq that must commit before the read can proceed. */
     long waitsFor() {
         return waitsFor;
     }
@@ -105,17 +105,17 @@ final class PendingRead {
         return Optional.ofNullable(session).orElseThrow();
     }
 
-    /** When it was sent to where it is. */
+    /** When it was sent to its current mirror. */
     long sentAt() {
         return sentAt;
     }
 
-    /** Where it is it has waited for too long: it is read there again only if nowhere else. */
+    /** Records a timeout on the current mirror, which is then retried only as a last resort. */
     void late() {
         late.add(session());
     }
 
-    /** Where it is now nothing comes at all: who was late before may be well again. */
+    /** Forgets earlier timeouts: the current mirror hangs, and the others may have recovered. */
     void forgetLate() {
         late.clear();
     }
@@ -131,22 +131,22 @@ final class PendingRead {
         inherited = null;
     }
 
-    /** Part of what it asks for, or all, is inherited. */
+    /** Sets the part of the read that is served from the origin. */
     void inherits(InheritedRead part) {
         inherited = part;
     }
 
-    /** Whether it was sent again since, with another part or none. */
+    /** Whether the read has been reissued since this inherited part was set. */
     boolean isSuperseded(InheritedRead part) {
         return inherited != part;
     }
 
-    /** Whether nothing is missing but what is inherited. */
+    /** Whether only the inherited part is missing. */
     boolean awaitsOrigin() {
         return inherited != null && !inherited.arrived() && ownFetched();
     }
 
-    /** Whether the mirrors' part is there, if they have any. */
+    /** Whether the mirrors' part has arrived, or is empty. */
     private boolean ownFetched() {
         return blocks != null || kinds != null || (inherited != null && inherited.whole());
     }

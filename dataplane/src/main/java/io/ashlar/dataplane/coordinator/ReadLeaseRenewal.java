@@ -1,14 +1,14 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Renews the promises of an extent's mirrors while they are needed (protocol.md, "Idle extents").
- * No guarantee rests on it: whoever relies on a promise checks that it holds.
+ * Renews the read leases of an extent's mirrors while they are needed (protocol.md, "Idle
+ * extents"). Safety does not depend on it, because every use of a read lease checks its validity.
  */
 final class ReadLeaseRenewal {
     private final ExtentState state;
     private final Writes writes;
 
-    /** Whether promises are left to run out. */
+    /** Whether renewal has stopped. */
     private boolean lapsed;
 
     ReadLeaseRenewal(ExtentState state, Writes writes) {
@@ -16,7 +16,7 @@ final class ReadLeaseRenewal {
         this.writes = writes;
     }
 
-    /** Asks every mirror whose turn it is. */
+    /** Renews every read lease that is due. */
     void renew() {
         lapsed = false;
         state.sessions().forEach(this::renew);
@@ -28,20 +28,20 @@ final class ReadLeaseRenewal {
         }
     }
 
-    /** Nobody needs promises now. */
+    /** Stops renewing, so that the read leases expire. */
     void lapse() {
         lapsed = true;
         state.sessions().forEach(session -> session.lapse(state.now()));
     }
 
-    /** Asks at once if promises were left to run out. */
+    /** Renews at once if renewal had stopped. */
     void resume() {
         if (lapsed) {
             renew();
         }
     }
 
-    /** Whether no session waits for a time: for an answer, or for another try. */
+    /** Whether renewal has stopped and no session waits for a reply or a retry. */
     boolean idle() {
         return lapsed && state.sessions().stream().allMatch(this::idle);
     }

@@ -17,33 +17,37 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from one in-sync mirror, so that what is answered is linearizable (P3). A read is sent when
- * no open write overlaps it; when its data is back it is answered only if the same session with a
- * member supplied it (H9), every overlapping write that got its seq meanwhile has committed (H8),
- * and every required mirror's promise holds now, after the data was read (P2, protocol.md, "Writes,
- * reads and flushes").
+ * Serves linearizable reads from a single in-sync mirror (P3; protocol.md, "Writes, reads and
+ * flushes"). A read is sent once earlier overlapping writes have committed. Its data is returned
+ * only if three conditions hold.
+ *
+ * <ol>
+ *   <li>It came from a member, in the session in which it was requested (H9).
+ *   <li>Every overlapping write that got its seq meanwhile has committed (H8).
+ *   <li>Every required mirror's read lease is valid after the data was read (P2).
+ * </ol>
  */
 final class Reads {
 
     private static final int MAX_REPAIRS = 64;
 
-    /** More than any number of reads under way. */
+    /** A cost penalty that exceeds any number of reads in flight. */
     private static final int LATE = 1 << 29;
 
     private final ExtentState state;
     private final Writes writes;
     private final Optional<Inheritance> inheritance;
 
-    /** Reads that a mirror is to answer, by request id. */
+    /** Reads in flight to a mirror, by request id. */
     private final Map<Long, PendingRead> sent = new HashMap<>();
 
     /** Blocks that are being read for a repair; at most {@link #MAX_REPAIRS}. */
     private final Set<Long> repairing = new HashSet<>();
 
-    /** Reads that the origin is to answer. */
+    /** Reads in flight to the origin. */
     private final Set<PendingRead> inheriting = new HashSet<>();
 
-    /** Reads that wait for a commit, a promise or a source, in order. */
+    /** Reads that wait for a commit, a read lease or a usable mirror, in order. */
     private List<PendingRead> waiting = new ArrayList<>();
 
     /** Whether the coordinator has stepped down. */
@@ -55,12 +59,12 @@ final class Reads {
         this.inheritance = inheritance;
     }
 
-    /** Nothing is answered any more. */
+    /** Stops answering reads. */
     void end() {
         over = true;
     }
 
-    /** The origin answers no more, and is not needed: what it was asked for is read anew. */
+    /** Reissues the reads that wait for the origin, which is closed and no longer needed. */
     void standAlone() {
         for (PendingRead read : inheriting) {
             recall(read);
@@ -81,7 +85,7 @@ final class Reads {
         advance(read);
     }
 
-    /** A commit, a promise, a session: whatever may let a waiting read go on. */
+    /** Resumes waiting reads after a commit, a read lease renewal or a session change. */
     void advance() {
         if (waiting.isEmpty()) {
             return;
@@ -93,8 +97,8 @@ final class Reads {
 
     private void advance(PendingRead read) {
         if (!read.placed() && !writes.queued(read.range())) {
-            // Changes that were asked for before this read come before it, even those that had to
-            // wait for a page: what is read may be on its way into a read-modify-write.
+            // Order the read after all earlier changes, even those that were queued for a page
+            // lock, because its data may go into a read-modify-write.
             read.place(writes.lastOverlap(read.range()));
         }
         if (!read.placed() || read.waitsFor() > writes.committed()) {
@@ -113,8 +117,9 @@ final class Reads {
     }
 
     /**
-     * No overlapping change is open that was there before the read: what is inherited now is what
-     * it finds, and if a change comes now, the read may be the first.
+     * Splits a read between the origin and a mirror. All earlier overlapping changes have
+     * committed, so the blocks that are inherited now are the right ones; a later change is ordered
+     * after the read.
      */
     private void inherit(Inheritance from, PendingRead read) {
         if (!from.known(writes.committed())) {
@@ -134,7 +139,7 @@ final class Reads {
                 });
     }
 
-    /** The answer of the origin. */
+    /** Handles the origin's reply. */
     private final class OriginReply implements Reply<InheritedRead> {
 
         private final PendingRead read;
@@ -151,7 +156,7 @@ final class Reads {
                 return;
             }
             inheriting.remove(read);
-            if (read.fetched() && !waiting.contains(read)) { // else it goes on with a commit
+            if (read.fetched() && !waiting.contains(read)) { // else a commit resumes it
                 advance(read);
             }
         }
@@ -167,7 +172,7 @@ final class Reads {
             if (code == ErrorCode.CORRUPT) {
                 read.fail(code, message);
             } else {
-                waiting.add(read); // whoever has it will be back
+                waiting.add(read); // retry until the origin is available
             }
         }
     }
@@ -202,7 +207,7 @@ final class Reads {
                                 + state.extent()
                                 + " fail verification on every in-sync mirror");
             } else {
-                waiting.add(read); // a member's session will come back, or the member will leave
+                waiting.add(read); // until a member reconnects or is removed
             }
             return;
         }
@@ -219,8 +224,8 @@ final class Reads {
     }
 
     /**
-     * The local member, else the one with the fewest reads under way; none known to be bad, and one
-     * whose disk takes too long for its reads only if there is no other.
+     * Chooses the local member, or else the one with the fewest reads in flight. Members with a
+     * corrupt copy are excluded, and members with recent read timeouts come last.
      */
     private Optional<MirrorSession> source(PendingRead read) {
         long now = state.now();
@@ -255,7 +260,7 @@ final class Reads {
         if (corrupt < 0) {
             read.fetched(reply.payload());
         } else {
-            // Damaged on its way, not on its device: nothing to repair, but read it elsewhere.
+            // Corrupted in transit, not on the device: read it elsewhere, but repair nothing.
             read.corruptAt(
                     session.mirror(),
                     new MirrorReply.Corrupt(reply.id(), new long[0], new long[0]));
@@ -277,7 +282,7 @@ final class Reads {
         advance(read);
     }
 
-    /** True if the reply was to a read of a client. */
+    /** Returns true if the reply belongs to one of these reads. */
     boolean received(MirrorSession session, MirrorReply.Corrupt reply) {
         PendingRead read = take(session, reply.id());
         if (read == null) {
@@ -303,9 +308,10 @@ final class Reads {
     }
 
     /**
-     * Sends good blocks to the mirrors whose copies were bad. They travel on the ordered stream: a
-     * newer write either precedes them, and the mirror no longer holds the named seq, or follows.
-     * Inherited blocks stay as they are: with content of their own they would count as changed.
+     * Sends good blocks to the mirrors whose copies were corrupt. Repairs are ordered with writes:
+     * a newer write either comes first, so that the mirror no longer holds the named seq, or
+     * overwrites the repair. Inherited blocks are not repaired, because they would then count as
+     * changed.
      */
     private void repair(PendingRead read) {
         read.eachRepair((mirror, block, seq, payload) -> {
@@ -320,8 +326,8 @@ final class Reads {
     }
 
     /**
-     * Blocks of a member that its scrub found bad: each is read elsewhere like a client's, which
-     * repairs it. Those beyond the bound are found again.
+     * Repairs a member's corrupt blocks by reading each from another member, like a client read.
+     * Blocks beyond the limit are skipped, and will be reported again.
      */
     void repairBlocks(MirrorSession session, MirrorReply.Corrupt found) {
         for (int i = 0; i < found.bad().length && repairing.size() < MAX_REPAIRS; i++) {
@@ -338,7 +344,7 @@ final class Reads {
         }
     }
 
-    /** Nobody waits for the data; a block that is bad everywhere stays so, and is found again. */
+    /** Discards the data. A block that is corrupt everywhere stays so and is reported again. */
     private final class RepairReply implements Reply<Payload> {
 
         private final long block;
@@ -358,14 +364,14 @@ final class Reads {
         }
     }
 
-    /** The session with {@code session} is over: its reads go elsewhere. */
+    /** Reissues the reads of a session that has ended. */
     void lost(MirrorSession session) {
         reissue(read -> read.sentTo(session));
     }
 
     /**
-     * Reads at mirrors that have gone silent go elsewhere, and so do those for which a disk takes
-     * too long: a mirror answers for itself while its disk hangs.
+     * Reissues reads whose mirror is silent, and reads that have timed out. The second case is
+     * needed because a mirror still answers heartbeats while its disk hangs.
      */
     void tick() {
         long now = state.now();
@@ -385,7 +391,7 @@ final class Reads {
         });
     }
 
-    /** Whether a member could supply it that was not asked for it in vain yet. */
+    /** Whether another member can serve the read and has not timed out on it yet. */
     private boolean hasOther(PendingRead read) {
         for (MirrorSession session : state.sessions()) {
             if (session != read.session() && !read.wasLateAt(session) && canSupply(session, read)) {

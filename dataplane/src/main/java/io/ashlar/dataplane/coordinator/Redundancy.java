@@ -4,19 +4,19 @@ import io.ashlar.common.id.ServerId;
 import java.util.Map;
 
 /**
- * How many mirrors a volume has of those that it should have, and how well they keep up.
+ * A volume's current redundancy and replication lag.
  *
- * @param wanted mirrors of each extent, by the volume's policy
- * @param inSync mirrors of the extent that has fewest
- * @param missing from all extents together
- * @param blocksToCopy to mirrors that are being brought back
- * @param lags for each server with a mirror that is written to, how long the oldest change has
- *     waited for it, in nanoseconds
+ * @param wanted the number of mirrors per extent in the volume's policy
+ * @param inSync the size of the smallest in-sync set of any extent
+ * @param missing the number of missing mirrors over all extents
+ * @param blocksToCopy the blocks that resyncs have yet to copy
+ * @param lags for each server with a required mirror, the age of its oldest unacknowledged change
+ *     in nanoseconds
  */
 public record Redundancy(
         int wanted, int inSync, int missing, long blocksToCopy, Map<ServerId, Long> lags) {
 
-    /** Of the slowest mirror. */
+    /** Returns the lag of the slowest mirror. */
     public long longestLag() {
         return lags.values().stream().mapToLong(Long::longValue).max().orElse(0);
     }

@@ -24,10 +24,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one mirror back (protocol.md, "Resync"): 1. list what changed after the last shared seq,
- * on the target and on a member; 2. start: the target notes durably what is stale and receives all
- * further changes; 3. copy the stale blocks page by page, each page locked while a member reads it;
- * 4. have the target make everything durable; 5. propose it as a member.
+ * Brings one mirror back into the in-sync set (protocol.md, "Resync").
+ *
+ * <ol>
+ *   <li>The target and a member list the blocks that changed after the last shared seq.
+ *   <li>The target records these blocks as stale, and receives all further changes.
+ *   <li>Stale blocks are copied page by page. Each page is locked while a member reads it.
+ *   <li>The target makes everything durable.
+ *   <li>The target is proposed as a member.
+ * </ol>
  */
 final class Resync {
 
@@ -38,7 +43,7 @@ final class Resync {
         PROPOSED
     }
 
-    /** Blocks of a page that one member can give. */
+    /** The blocks of a page that one member can supply. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(MirrorSession source, long[] mask) {
 
@@ -46,19 +51,18 @@ final class Resync {
             return BlockSet.indexes(mask).length;
         }
 
-        /** The same without what is beyond so many blocks. */
+        /** Returns this part, limited to the given number of blocks. */
         Part first(int blocks) {
             return new Part(source, BlockSet.firstOf(mask, blocks));
         }
     }
 
     /**
-     * Blocks of a page on their way from a member.
+     * A page read in flight to a member.
      *
-     * @param check the id of the {@code ListCuts} that follows the read, while it is unanswered;
-     *     else 0
-     * @param cuts which the member has to list: the target has them
-     * @param image the blocks, if they have arrived before that list
+     * @param check the id of the {@code ListCuts} that follows the read; 0 if none is outstanding
+     * @param cuts the target's snapshot points, which the member must still have
+     * @param image the blocks, if they arrived before the reply to {@code ListCuts}
      */
     private record Fetch(
             int page,
@@ -81,13 +85,13 @@ final class Resync {
         }
     }
 
-    /** A change that the target has not acknowledged when it was sent. */
+    /** A client write that was sent to the target and is not known to be acknowledged. */
     private record InFlightWrite(long seq, long bytes, long since) {}
 
-    /** A target joins when it is at most this many changes behind; it then has to keep up. */
+    /** A target may join when it is at most this many changes behind. */
     private static final int MAX_LAG_CHANGES = 64;
 
-    /** Beyond this, what is on its way to the target takes too much memory, here and there. */
+    /** With more bytes in flight to the target, the resync restarts to bound memory use. */
     private static final long MAX_LAG_BYTES = 24L << 20;
 
     private final ExtentState state;
@@ -98,13 +102,13 @@ final class Resync {
     private final ResyncThrottle throttle;
     private final MirrorSession target;
 
-    /** It only goes forward; after a failure a new resync begins. */
+    /** The step only advances. After a failure, a new resync is created. */
     private Step step = Step.LISTING;
 
-    /** Blocks that are still to be sent to the target, without those put off. */
+    /** The blocks that remain to be copied, except the deferred ones. */
     private final BlockSet stale;
 
-    /** The id of the request for what the target changed after the shared seq. */
+    /** The id of the {@code ListChanged} request to the target. */
     private long listAtTarget;
 
     /** The id of the same request to {@link #listSource}. */
@@ -113,13 +117,13 @@ final class Resync {
     /** The id of the request for the source's snapshots; 0 if there can be none. */
     private long listOfCuts;
 
-    /** How many of these are unanswered; copying begins at 0. */
+    /** The number of unanswered list requests. Copying starts at 0. */
     private int pendingLists = 2;
 
-    /** The extent's snapshots, in order, as far as they are known here. */
+    /** The extent's known snapshot points, in order. */
     private final List<Cut> cuts = new ArrayList<>();
 
-    /** Whether the target has a cut that a source has dropped, so that the resync must restart. */
+    /** Whether a source has dropped a snapshot point of the target, so the resync must restart. */
     private boolean outdated;
 
     /** Reads at members, by request id. The page of each is locked. */
@@ -128,31 +132,31 @@ final class Resync {
     /** Pages whose lock this resync holds or waits for. */
     private final Set<Integer> locked = new HashSet<>();
 
-    /** Ids of the start and the copies that the target has not acknowledged. */
+    /** The ids of the unacknowledged {@code StartResync} and {@code CopyPage} requests. */
     private final Set<Long> copying = new HashSet<>();
 
-    /** What members could not read lately, and are not asked for. */
+    /** Blocks that members recently failed to read. */
     private final UnreadableBlocks unreadable = new UnreadableBlocks();
 
-    /** Stale blocks for which the target had no room; they are copied last. */
+    /** Stale blocks for which the target had no space. They are copied last. */
     private final BlockSet deferred = new BlockSet();
 
-    /** Whether blocks are sent whatever room the target has told of. */
+    /** Whether blocks are sent regardless of the target's reported free space. */
     private boolean ignoreFreeSpace;
 
-    /** Clients' writes on their way to the target, oldest first. */
+    /** Client writes in flight to the target, oldest first. */
     private final ArrayDeque<InFlightWrite> writesInFlight = new ArrayDeque<>();
 
     /** The sum of their bytes. */
     private long writeBytesInFlight;
 
-    /** When the target was last seen to lag behind them; at first, when the resync began. */
+    /** When the target last lagged behind client writes; initially the start of the resync. */
     private long laggedAt;
 
-    /** The last seq before the target got every change; it joins only once that is committed. */
+    /** The last seq before the target began to receive changes. It must commit before the join. */
     private long startSeq;
 
-    /** The id of the flush of what was copied; 0 until it is sent. */
+    /** The id of the flush of the copied data; 0 until it is sent. */
     private long syncRequest;
 
     /** Whether the target has answered that flush. */
@@ -190,12 +194,12 @@ final class Resync {
         return target;
     }
 
-    /** What is left, as far as it is known. */
+    /** The number of blocks known to remain. */
     long blocksToCopy() {
         return stale.size();
     }
 
-    /** False if there is no member to list from now; try again later. */
+    /** Starts the resync. Returns false if no member can be the source now. */
     boolean begin() {
         Optional<MirrorSession> source =
                 members().min(Comparator.comparing(session -> !session.local()));
@@ -206,7 +210,7 @@ final class Resync {
         listSource = source.get();
         listAtTarget = state.nextRequest();
         listAtSource = state.nextRequest();
-        // What is not yet on every mirror, and what comes until the start, is stale too.
+        // Uncommitted writes are stale too, as are writes that arrive before the start.
         for (UncommittedWrite write : writes.open()) {
             stale.add(write.range());
         }
@@ -221,7 +225,7 @@ final class Resync {
         return true;
     }
 
-    /** A change got its seq. */
+    /** Called when a change has got its seq. */
     void sequenced(JournalRecord.Write record) {
         if (record.change() instanceof Change.Snapshot(SnapshotId id)) {
             cuts.add(new Cut(id, record.position()));
@@ -236,12 +240,12 @@ final class Resync {
         if (step == Step.LISTING) {
             stale.add(range);
         } else if (cuts.isEmpty()) {
-            stale.remove(range); // the target received it on its stream
+            stale.remove(range); // the target has received the write
             deferred.remove(range);
-        } // else it lacks what snapshots need of these blocks (H26)
+        } // else the target still lacks the versions that snapshots need (H26)
     }
 
-    /** Those that the source had when it was asked; what came since is known. */
+    /** Handles a source's list of snapshot points. Later points come from {@link #sequenced}. */
     void received(MirrorReply.Cuts reply) {
         if (step == Step.LISTING && reply.id() == listOfCuts) {
             cuts.addAll(0, reply.cuts());
@@ -256,8 +260,9 @@ final class Resync {
     }
 
     /**
-     * A page has only the old versions that its source's cuts need. If the source has dropped a
-     * deleted snapshot meanwhile, the target must drop it too before it gets the page (H26).
+     * A page contains only the old versions that its source's snapshots need. If the source has
+     * dropped a deleted snapshot meanwhile, the target must drop it too before it gets the page
+     * (H26).
      */
     private void checked(long id, Fetch fetch, List<Cut> atSource) {
         Set<Cut> dropped = new HashSet<>(fetch.cuts());
@@ -299,12 +304,12 @@ final class Resync {
         advance();
     }
 
-    /** Software that knows no snapshots is not asked to. */
+    /** Empty without snapshots, so that older servers understand the request. */
     private Optional<List<Cut>> cutsAtTarget() {
         return state.snapshots() ? Optional.of(cuts) : Optional.empty();
     }
 
-    /** Copies on, joins, proposes: whatever can be done now. */
+    /** Copies, joins or proposes, depending on the current step. */
     void advance() {
         switch (step) {
             case LISTING, PROPOSED -> {}
@@ -320,12 +325,12 @@ final class Resync {
         long now = state.now();
         boolean nothingLeft = stale.isEmpty() && deferred.isEmpty();
         if (nothingLeft || outdated || outOfSpace() || !mayBegin(now) || !budget.any(now)) {
-            return; // asked at every answer of a mirror: the pages are not looked at in vain
+            return; // runs after every reply, so avoid scanning the pages
         }
         for (int page : stale.pages()) {
             Optional<Part> part = writes.locked(page) ? Optional.empty() : part(page);
             if (part.isEmpty()) {
-                continue; // another resync copies it, or nobody can read any of it now
+                continue; // locked by another resync, or unreadable for now
             }
             if (!budget.take((long) Blocks.SIZE * part.get().blocks(), now)) {
                 return;
@@ -338,7 +343,7 @@ final class Resync {
             }
         }
         if (copiesInFlight() == 0 && !deferred.isEmpty()) {
-            ignoreFreeSpace = true; // what gives room back was copied: the target has the last word
+            ignoreFreeSpace = true; // trims are copied: let the target decide
             stale.addAll(deferred);
             deferred.clear();
             copyPages();
@@ -353,7 +358,7 @@ final class Resync {
         return locked.size() + copying.size();
     }
 
-    /** The page is locked and no write to it is open. */
+    /** Reads a page that is locked and has no uncommitted writes. */
     private void fetch(int page) {
         Optional<Part> part = part(page);
         if (part.isEmpty()) {
@@ -372,7 +377,9 @@ final class Resync {
         }
     }
 
-    /** What of a page is to be copied next and from whom: the most that one member can read. */
+    /**
+     * Chooses the next blocks of a page to copy, from the member that can read the most of them.
+     */
     private Optional<Part> part(int page) {
         int blocks = Math.min(throttle.blocks(state.now()), budget.blocks());
         return members()
@@ -423,7 +430,7 @@ final class Resync {
         unlock(fetch.page());
     }
 
-    /** There is no room for these blocks: first what takes none, it may give some back. */
+    /** Defers data blocks that do not fit. Trims and zeros go first, as they may free space. */
     private void defer(PageImage image) {
         stale.removePage(image.page(), image.dataMask());
         deferred.addPage(image.page(), image.dataMask());
@@ -438,7 +445,7 @@ final class Resync {
         advance();
     }
 
-    /** True if the reply was to a fetch of this resync: another member is tried. */
+    /** Returns true if the reply belongs to this resync, which then tries another member. */
     boolean received(MirrorReply.Corrupt reply) {
         Fetch fetch = fetching.remove(reply.id());
         if (fetch == null) {
@@ -473,7 +480,7 @@ final class Resync {
                 || outOfSpace()
                 || !copying.isEmpty()
                 || !locked.isEmpty()
-                || writes.committed() < startSeq // it could not give them to a member (H24)
+                || writes.committed() < startSeq // it could not replay them (H24)
                 || writes.lastSeq() - target.acked() > MAX_LAG_CHANGES
                 || !membership.mayJoin(target, laggedAt)) {
             return;
@@ -483,8 +490,8 @@ final class Resync {
             return;
         }
         step = Step.JOINING;
-        // From here on nothing is acknowledged or flushed without it: what its own flush below does
-        // not cover, a flush of a client does (H7).
+        // From here on, every acknowledgement and flush includes the target. Client flushes cover
+        // whatever JoinReady does not (H7).
         state.startJoining(target);
         flushes.resend(target);
         joinRequest = state.nextRequest();
@@ -492,8 +499,8 @@ final class Resync {
     }
 
     /**
-     * What was copied is made durable before anybody has to wait for the target: its disk may take
-     * long for it, or hang.
+     * Flushes the copied data before the target becomes required. That flush may be slow or hang,
+     * and clients must not wait for it.
      */
     private void sync() {
         if (syncRequest == 0) {
@@ -509,12 +516,14 @@ final class Resync {
         }
     }
 
-    /** Whether a change was kept from the target because its device is full: it has a gap. */
+    /** Whether the target missed a change because its device is full. */
     boolean outOfSpace() {
         return step == Step.COPYING && !writes.receives(target);
     }
 
-    /** Whether it has to restart: the target has stopped keeping up, or has a dropped cut. */
+    /**
+     * Whether the resync must restart: the target lags too far, or has a dropped snapshot point.
+     */
     boolean stalled() {
         if (outdated) {
             return true;
@@ -547,7 +556,7 @@ final class Resync {
     void received(MirrorReply.Ready reply) {
         if (reply.id() == joinRequest) {
             ready = true;
-            target.trusted(); // it has said so durably
+            target.trusted(); // it has durably cleared its suspect flag
             proposeIfReady();
         }
     }
@@ -559,19 +568,19 @@ final class Resync {
         }
     }
 
-    /** Once proposed it may be a member already, whatever becomes of its session (H1). */
+    /** Once proposed, the target may already be a member, even if its session ends (H1). */
     boolean proposed() {
         return step == Step.PROPOSED;
     }
 
-    /** A session on which this resync's requests depend is over. */
+    /** Whether the resync cannot continue without this session. */
     boolean dependsOn(MirrorSession session) {
         return session == target || (step == Step.LISTING && session == listSource);
     }
 
     /**
-     * Clients' writes wait for the lock of a page, so no lock is held while a member's disk hangs:
-     * what it does not give in time counts as unreadable there for a while.
+     * Abandons page reads that have timed out. Client writes wait for page locks, so none may be
+     * held while a member's disk hangs. The blocks count as unreadable on that member for a while.
      */
     void timeOutFetches() {
         long now = state.now();
@@ -585,7 +594,7 @@ final class Resync {
         }
     }
 
-    /** A member went away: what it was to read is fetched from another. */
+    /** Abandons the reads from a member whose session has ended. Another member will be used. */
     void sourceLost(MirrorSession source) {
         for (Map.Entry<Long, Fetch> entry : List.copyOf(fetching.entrySet())) {
             if (entry.getValue().source() == source) {
@@ -595,7 +604,7 @@ final class Resync {
         }
     }
 
-    /** Gives up; the target keeps what was copied and what is noted as stale. */
+    /** Abandons the resync. The target keeps the copied blocks and its stale list. */
     void abandon() {
         releaseBudget();
         writes.stopSending(target);
@@ -608,7 +617,7 @@ final class Resync {
         }
     }
 
-    /** Nothing more is copied. */
+    /** Removes this resync from the copy budget's count. */
     void releaseBudget() {
         budget.ends();
     }

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Clients first: while they ask for something, a resync copies little at once, one thing at a time,
- * and rests after each as long as it took. So it takes at most half of what it would, on a slow
- * device as on a fast one, and what a client has to wait for behind it is short.
+ * Gives clients priority over a resync. While clients are active, the resync copies 16 blocks at a
+ * time, and then pauses for as long as the copy took. It thus uses at most half of a device's time,
+ * on slow and fast devices alike, and a client request never waits behind a large copy.
  */
 public final class ResyncThrottle {
 
@@ -18,7 +18,7 @@ public final class ResyncThrottle {
     private long begunAt;
     private long delayUntil;
 
-    /** A client asked for something. */
+    /** Records a client request. */
     public void asked(long now) {
         asked = true;
         askedAt = now;
@@ -28,26 +28,26 @@ public final class ResyncThrottle {
         return asked && now - askedAt < IDLE_NANOS;
     }
 
-    /** Whether a copy may begin beside those that are under way. */
+    /** Whether another copy may start, given the number in flight. */
     public boolean mayBegin(int inFlight, long now) {
         return clientsActive(now)
                 ? inFlight == 0 && (!begun || now - delayUntil >= 0)
                 : inFlight < COPIES_WHEN_IDLE;
     }
 
-    /** How many blocks it may have. */
+    /** Returns the most blocks that the next copy may have. */
     public int blocks(long now) {
         return clientsActive(now) ? BLOCKS_WHEN_BUSY : BLOCKS_WHEN_IDLE;
     }
 
-    /** A copy begins. */
+    /** Records the start of a copy. */
     public void begins(long now) {
         begun = true;
         begunAt = now;
         delayUntil = now;
     }
 
-    /** The last copy that was under way has ended. */
+    /** Records that the last copy in flight has ended. */
     public void ended(long now) {
         delayUntil = now + (now - begunAt);
     }

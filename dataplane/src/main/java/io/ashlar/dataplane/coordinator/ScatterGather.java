@@ -7,17 +7,17 @@ import io.ashlar.dataplane.volume.Together;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Makes one answer of what is asked piece by piece. */
+/** Issues a request piece by piece and assembles the replies into one result. */
 final class ScatterGather {
 
-    /** Asks for one piece. */
+    /** Issues the request for one piece. */
     interface Part<T> {
         void ask(Layout.Piece piece, Reply<T> reply);
     }
 
     private ScatterGather() {}
 
-    /** Of the bytes of {@code count} blocks. */
+    /** Gathers the data of {@code count} blocks. */
     static void blocks(
             List<Layout.Piece> pieces, int count, Part<Payload> part, Reply<Payload> reply) {
         if (pieces.size() == 1) {
@@ -37,7 +37,7 @@ final class ScatterGather {
                 new Together<>(pieces.size(), new Payload(bytes, checksums), reply));
     }
 
-    /** Of the kinds of {@code count} blocks. */
+    /** Gathers the block status of {@code count} blocks. */
     static void kinds(
             List<Layout.Piece> pieces, int count, Part<byte[]> part, Reply<byte[]> reply) {
         byte[] kinds = new byte[count];

@@ -4,17 +4,17 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.metadata.model.EpochStart;
 import java.util.List;
 
-/** How far a mirror's history is the extent's own. */
+/** Finds the point at which a mirror's history diverges from its extent's history. */
 public final class SharedHistory {
 
     private SharedHistory() {}
 
     /**
-     * The highest seq up to which a mirror holds the same changes as the in-sync set: its last seq,
-     * but nothing from where a later epoch began (what it wrote beyond was never acknowledged).
-     * protocol.md, "Resync" and H11.
+     * Returns the highest seq up to which a mirror holds the same changes as the in-sync set
+     * (protocol.md, "Resync", H11). This is the mirror's last seq, limited by the start of any
+     * later epoch: changes beyond that start are not part of the extent's history.
      *
-     * @param last position of the mirror's newest change
+     * @param last the position of the mirror's newest change
      * @param history the extent's epochs and their first seqs
      */
     public static long lastShared(Position last, List<EpochStart> history) {

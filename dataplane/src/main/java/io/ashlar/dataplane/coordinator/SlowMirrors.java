@@ -4,10 +4,9 @@ import io.ashlar.common.id.MirrorId;
 import java.time.Duration;
 
 /**
- * Hysteresis for mirrors that left because they were slow: each time one does so again soon, it
- * rests twice as long before it may join, and it has to have kept up with the volume's writes
- * meanwhile. Else a slow disk would be in and out of the set for ever, and every time clients would
- * wait for it as long as the slow limit.
+ * Hysteresis for mirrors that were removed for being slow. The backoff before a mirror may rejoin
+ * doubles with each removal, and the mirror must also have kept up with writes for 4 s. Otherwise a
+ * slow disk would flap in and out of the set, and stall clients for the slow limit each time.
  */
 final class SlowMirrors {
 
@@ -18,15 +17,15 @@ final class SlowMirrors {
     private final MirrorBackoff backoff =
             new MirrorBackoff(Duration.ofNanos(INITIAL_BACKOFF), Duration.ofNanos(MAX_BACKOFF));
 
-    /** It is being taken out of the set because it is slow. */
+    /** Starts the backoff of a mirror that is being removed for being slow. */
     void removed(MirrorId mirror, long now) {
         backoff.begin(mirror, now);
     }
 
     /**
-     * Whether it may join now.
+     * Whether the mirror may join now.
      *
-     * @param laggedAt when it was last behind by more than it may
+     * @param laggedAt when it last lagged too far behind
      */
     boolean mayJoin(MirrorId mirror, long laggedAt, long now) {
         return !backoff.any(mirror)

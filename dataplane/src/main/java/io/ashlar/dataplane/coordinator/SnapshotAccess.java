@@ -6,7 +6,7 @@ import io.ashlar.dataplane.volume.Allocation;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.List;
 
-/** Byte granularity over the blocks of a snapshot, as clients see them. */
+/** Provides decrypted, byte-granular reads on top of a snapshot's blocks. */
 public record SnapshotAccess(BlockSource blocks, BlockCipher cipher) {
 
     /** Reads {@code length} bytes, at least 1. */
@@ -24,7 +24,7 @@ public record SnapshotAccess(BlockSource blocks, BlockCipher cipher) {
                         reply));
     }
 
-    /** Which runs of a range hold data, from its start, perhaps not to its end. */
+    /** Returns the block status of a range. The runs begin at its start and may end early. */
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         BlockStatusScan.begin(blocks::survey, offset, length, reply);
     }

@@ -10,12 +10,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a snapshot of one extent may take of each device, asked of its mirrors before it is cut: a
- * cut that has its seq is refused by nobody (protocol.md, "Full devices").
+ * Asks an extent's mirrors how much space a snapshot may take. This happens beforehand, because a
+ * snapshot point cannot be rejected once it has a seq (protocol.md, "Full devices").
  */
 final class SnapshotCosts {
 
-    /** So old an answer is asked for again. */
+    /** Answers older than this are requested again. */
     private static final long FRESH = Duration.ofSeconds(1).toNanos();
 
     private static final long UNKNOWN = -1;
@@ -23,14 +23,14 @@ final class SnapshotCosts {
     private final ExtentState state;
     private final Map<MirrorId, Answer> answers = new HashMap<>();
 
-    /** What a mirror said, or is to say, in one session. */
+    /** A mirror's answer, or the outstanding request for it, in one session. */
     private record Answer(long conn, long id, long askedAt, long bytes) {}
 
     SnapshotCosts(ExtentState state) {
         this.state = state;
     }
 
-    /** Whether all required mirrors have said it a moment ago; those that have not are asked. */
+    /** Whether all required mirrors have answered recently. Queries those that have not. */
     boolean known() {
         boolean all = true;
         for (MirrorSession session : state.required()) {
@@ -59,11 +59,11 @@ final class SnapshotCosts {
     }
 
     /**
-     * Whether the devices have room for a snapshot of all these extents, of which all is known.
+     * Whether the devices have space for a snapshot of these extents, whose costs must be known.
      *
-     * @param together so many volumes are to have one at the same instant. None knows what the
-     *     others take; but if each device has room for as many as this one, it has room for all,
-     *     for one of them takes the most.
+     * @param together the number of volumes in the snapshot group. Each checks for that many times
+     *     its own cost, because it does not know the others' costs. The check of the most expensive
+     *     volume then covers the whole group
      */
     static boolean fit(Collection<SnapshotCosts> extents, int together) {
         Map<DeviceId, Long> left = new HashMap<>();

@@ -36,33 +36,32 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one snapshot from whichever mirrors have it. It needs no lease and no coordinator, for what
- * it reads never changes: a mirror that has the very cut that the tables name has the right bytes,
- * also one that is out of sync since. Confined to one thread; deterministic in what it is called
- * with.
+ * Reads one snapshot from any mirror that has it, without a lease or a coordinator. Snapshot data
+ * never changes, so a mirror with the exact snapshot point from the metadata has the right bytes,
+ * even if it is out of sync now. Runs on one thread and is deterministic.
  */
 public final class SnapshotReader implements BlockSource {
 
-    /** What it needs of the world. */
+    /** The reader's clock, network and metadata access. */
     public interface Port {
 
         /** The monotonic clock, in nanoseconds. */
         long now();
 
-        /** Whether there is a link to a server, which is dialled if not. */
+        /** Whether the link to a server is up. If not, starts connecting. */
         boolean linked(ServerId server);
 
-        /** Sends to a mirror; silently dropped if the link is down. */
+        /** Sends to a mirror. The message is dropped if the link is down. */
         void send(ServerId server, ToMirror message);
 
-        /** The volume's rows are wanted as they are now: {@link #view} hears of them. */
+        /** Requests the volume's current rows, which are delivered to {@link #view}. */
         void refresh();
     }
 
-    /** A mirror that has not answered for so long is not waited for alone. */
+    /** After this long without a reply, the query is also sent to another mirror. */
     private static final long RETRY_AFTER = Duration.ofSeconds(1).toNanos();
 
-    /** What no mirror gives is asked for again and again for so long. */
+    /** A query that no mirror answers is retried for this long. */
     private static final long TIMEOUT = Duration.ofSeconds(20).toNanos();
 
     private final SnapshotRow snapshot;
@@ -77,8 +76,7 @@ public final class SnapshotReader implements BlockSource {
     private long nextId = 1;
 
     /**
-     * What one mirror is asked for: blocks of one extent, or of which kind they are, or which of
-     * them changed after a seq.
+     * A query for one range of one extent: its data, its block status, or its changes after a seq.
      */
     private static final class Query {
 
@@ -122,11 +120,11 @@ public final class SnapshotReader implements BlockSource {
     }
 
     /**
-     * A reader.
+     * Creates a reader.
      *
-     * @param snapshot one that is taken
-     * @param self the own server, whose mirrors are asked first
-     * @param number tells its answers from those to other readers on the same loop
+     * @param snapshot a snapshot that has been taken
+     * @param self the local server, whose mirrors are preferred
+     * @param number distinguishes its replies from those for other readers on the same loop
      */
     public SnapshotReader(
             VolumeView view, SnapshotRow snapshot, ServerId self, long number, Port port) {
@@ -161,10 +159,10 @@ public final class SnapshotReader implements BlockSource {
     }
 
     /**
-     * Which runs of a range of bytes changed since an earlier snapshot, from its start, perhaps not
-     * to its end. Of maps alone: no block is read.
+     * Returns the runs of a byte range that changed since an earlier snapshot. They begin at its
+     * start and may end early. Only block maps are read, not data.
      *
-     * @param shown what the snapshot shows, with what it inherits
+     * @param shown the snapshot's full content, including inherited blocks
      */
     public void changes(
             SnapshotMark since,
@@ -185,7 +183,7 @@ public final class SnapshotReader implements BlockSource {
                 reply);
     }
 
-    /** Where everything counts as changed, what there is now tells into what. */
+    /** If every block counts as changed, the result is the snapshot's block status. */
     private void changes(
             ChangedSince changed,
             BlockSource shown,
@@ -220,7 +218,7 @@ public final class SnapshotReader implements BlockSource {
                 Reply.then(found -> reply.done(Arrays.copyOf(found, count)), reply));
     }
 
-    /** How many of some blocks are within the snapshot. */
+    /** Returns how many blocks of a range lie within the snapshot's size. */
     private int withinSnapshot(long first, int count) {
         return Math.clamp(Blocks.covering(snapshot.sizeBytes()) - first, 0, count);
     }
@@ -235,7 +233,7 @@ public final class SnapshotReader implements BlockSource {
                 byte[] data = new byte[query.range.count()];
                 Arrays.fill(data, PageImage.DATA);
                 end(query);
-                query.kinds.done(data); // reads say what is lost
+                query.kinds.done(data); // reads will report the lost blocks
                 return;
             }
             fail(query, ErrorCode.CORRUPT, "snapshot " + name() + ": " + query.why);
@@ -270,7 +268,7 @@ public final class SnapshotReader implements BlockSource {
         return new Cut(snapshot.id(), new Position(place.epoch(), place.seq()));
     }
 
-    /** A mirror answered. */
+    /** Handles a mirror's reply. */
     public void received(FromMirror message) {
         switch (message.reply()) {
             case MirrorReply.Blocks(long id, Payload payload) -> {
@@ -292,7 +290,7 @@ public final class SnapshotReader implements BlockSource {
             case MirrorReply.Absent(long id, ErrorCode code, String why) ->
                     absent(message.mirror(), id, code, why);
             case MirrorReply.Failed failed -> elsewhere(message.mirror(), failed.message());
-            default -> {} // nothing else was asked for
+            default -> {} // no other request is ever sent
         }
     }
 
@@ -312,7 +310,7 @@ public final class SnapshotReader implements BlockSource {
         }
     }
 
-    /** Whoever answers first: others that were asked, too, are not waited for any more. */
+    /** The first reply completes a query. Replies from other mirrors are then ignored. */
     private @Nullable Query answered(long id) {
         Query query = asked.get(id);
         if (query != null) {
@@ -333,14 +331,14 @@ public final class SnapshotReader implements BlockSource {
         }
     }
 
-    /** Precedes every reply: what a mirror still sends for this request is discarded. */
+    /** Must precede every reply, so that late replies from mirrors are discarded. */
     private void end(Query query) {
         query.over = true;
         asked.values().removeIf(other -> other == query);
         waiting.remove(query);
     }
 
-    /** The mirror is not there at all: all that it was asked for is asked of others. */
+    /** Sends all queries of an unavailable mirror to other mirrors. */
     private void elsewhere(MirrorId mirror, String why) {
         for (Map.Entry<Long, Query> entry : List.copyOf(asked.entrySet())) {
             if (mirror.equals(entry.getValue().at) && entry.getValue().last == entry.getKey()) {
@@ -361,7 +359,7 @@ public final class SnapshotReader implements BlockSource {
         proceed();
     }
 
-    /** The volume's rows as they are now; empty if there is no such volume any more. */
+    /** Updates the volume's rows; empty if the volume no longer exists. */
     public void view(Optional<VolumeView> now) {
         gone = now.filter(v -> v.snapshots().stream().anyMatch(snapshot::sameAs)).isEmpty();
         now.ifPresent(v -> view = v);
@@ -373,13 +371,13 @@ public final class SnapshotReader implements BlockSource {
         return gone;
     }
 
-    /** Time has passed; to be called every 100 ms or so. */
+    /** Handles timeouts and retries. Call it about every 100 ms. */
     public void tick() {
         long now = port.now();
         for (Map.Entry<Long, Query> entry : List.copyOf(asked.entrySet())) {
             Query query = entry.getValue();
             if (query.last == entry.getKey() && now - query.sentAt > RETRY_AFTER) {
-                query.last = 0; // it may answer yet
+                query.last = 0; // it may still answer
                 query.why = "mirror " + query.at + " does not answer";
                 ask(query);
             }

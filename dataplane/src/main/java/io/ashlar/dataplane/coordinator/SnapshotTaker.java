@@ -19,13 +19,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Takes the snapshots of a volume that the tables plan: 1. every extent is cut at one moment of the
- * volume's thread, so that whatever was acknowledged before is in the snapshot, and nothing that
- * was asked for afterwards; 2. a flush makes that durable on every required mirror; 3. only then
- * the metadata group hears of it. No request of a client waits for any of this.
+ * Takes the snapshots that the metadata has planned for a volume. Clients never wait for it.
  *
- * <p>What an earlier coordinator began and did not finish is taken anew: the row tells which of the
- * places counts. For those of several volumes at one instant see {@link GroupSnapshots}.
+ * <ol>
+ *   <li>All extents get their snapshot point in one step of the volume's thread. The snapshot thus
+ *       contains every write acknowledged before, and none submitted afterwards.
+ *   <li>A flush makes the snapshot points durable on every required mirror.
+ *   <li>Only then are they reported to the metadata group.
+ * </ol>
+ *
+ * <p>A snapshot that an earlier coordinator left unfinished is taken again; the metadata row says
+ * which snapshot points are valid. {@link GroupSnapshots} handles snapshots of several volumes.
  */
 final class SnapshotTaker {
 
@@ -52,7 +56,7 @@ final class SnapshotTaker {
         this.groups = new GroupSnapshots(volume, epoch, extents, this::possible, this::take, port);
     }
 
-    /** What the tables say of the volume's snapshots now. */
+    /** Updates the volume's snapshot rows. */
     void planned(List<SnapshotRow> rows) {
         if (!rows.isEmpty()) {
             extents.forEach(ExtentCoordinator::hasSnapshots);
@@ -65,7 +69,7 @@ final class SnapshotTaker {
         return !planned.isEmpty();
     }
 
-    /** Takes what is due, if every extent serves and all devices have room: else it stays due. */
+    /** Takes the planned snapshots once every extent is active and all devices have space. */
     void take() {
         for (SnapshotRow row : planned) {
             if (!begun.containsKey(row.id()) && (isHeld(row) || possible(row))) {
@@ -80,17 +84,17 @@ final class SnapshotTaker {
         groups.tick();
     }
 
-    /** An earlier coordinator held changes back for it: the others are not to wait in vain. */
+    /** Whether an earlier coordinator held changes for it. It must then be aborted at once. */
     private static boolean isHeld(SnapshotRow row) {
         return row.group().filter(g -> g.stage() == SnapshotGroup.Stage.HOLDING).isPresent();
     }
 
-    /** All of a group are as far as this volume's coordinator said that it was. */
+    /** Called when all volumes of a group have reached the stage that this one reported. */
     void advanced(Command.AdvanceSnapshot step) {
         groups.advanced(step.snapshot(), step.stage());
     }
 
-    /** The group of a snapshot was given up. */
+    /** Called when a snapshot's group was aborted. */
     void over(SnapshotId id) {
         groups.over(id);
     }
@@ -105,7 +109,7 @@ final class SnapshotTaker {
             return false;
         }
         List<SnapshotCosts> costs = extents.stream().map(ExtentCoordinator::snapshotCosts).toList();
-        long known = costs.stream().filter(SnapshotCosts::known).count(); // all are asked at once
+        long known = costs.stream().filter(SnapshotCosts::known).count(); // queries all at once
         return known == costs.size()
                 && SnapshotCosts.fit(costs, row.group().map(SnapshotGroup::size).orElse(1));
     }
@@ -123,7 +127,7 @@ final class SnapshotTaker {
         }
     }
 
-    /** If it is still planned. One of a group had its one instant. */
+    /** Retries a snapshot if it is still planned. A group snapshot is aborted instead. */
     void takeAgain(SnapshotId id) {
         SnapshotRow row = begun.get(id);
         if (row != null && row.group().isPresent()) {

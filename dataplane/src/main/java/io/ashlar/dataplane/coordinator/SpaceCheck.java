@@ -4,45 +4,44 @@ import io.ashlar.dataplane.journal.Change;
 import java.util.Collection;
 
 /**
- * Whether devices have room for a change, decided before it gets its seq: afterwards it can be
- * refused only by a mirror that leaves the set for it (protocol.md, H15).
+ * Checks free space before a change gets its seq. After that, a mirror can reject the change only
+ * by leaving the in-sync set (protocol.md, H15).
  *
- * <p>A mirror tells with its answers what room its device has; what is on its way there is taken
- * off. Other coordinators write to the same device on the strength of the same number, so that none
- * may have more than a part of it on its way at once: together they stay within it, or within the
- * margin that the device does not tell of.
+ * <p>Mirrors report free space in their replies, and the changes in flight are subtracted from it.
+ * Other coordinators rely on the same figure, so each may have only a fraction of it in flight.
+ * Together they stay within it, or within the reserve that the device does not report.
  */
 final class SpaceCheck {
 
-    /** What may become of a change. */
+    /** The result of the check, from best to worst. */
     enum Verdict {
-        /** It may go. */
+        /** The change may be sent. */
         FITS,
-        /** It is known with the mirror's next answer. */
+        /** The change must wait for the mirror's next reply. */
         UNKNOWN,
-        /** There is none. */
+        /** There is no space for the change. */
         FULL
     }
 
-    /** Appends need room for their headers and maps too: asked of a device per change. */
+    /** The space that is added to each change for its header and block maps. */
     private static final long OVERHEAD_BYTES = 4096;
 
-    /** More than all that clients can have on its way to a mirror: there nobody counts. */
+    /** Bytes in flight are counted only below this. Clients can never have this much in flight. */
     private static final long LOW_SPACE_BYTES = 1L << 30;
 
-    /** A change goes beside others only if all of them take no more than this part of the room. */
+    /** Concurrent changes together may take at most the free space divided by this. */
     private static final int IN_FLIGHT_DIVISOR = 16;
 
     private SpaceCheck() {}
 
-    /** Whether a mirror that nobody has to wait for can take a change too. */
+    /** Whether a resync target has space for a change. */
     static boolean fits(MirrorSession target, long cost) {
         return cost == 0
                 || !lowOnSpace(target)
                 || target.bytesInFlight() + cost <= target.freeBytes();
     }
 
-    /** What a change takes of a device. */
+    /** The space that a change takes on a device. */
     static long cost(Change change) {
         return switch (change) {
             case Change.Data data -> data.range().bytes() + OVERHEAD_BYTES;
@@ -50,12 +49,12 @@ final class SpaceCheck {
         };
     }
 
-    /** Whether it matters what is on its way to this mirror. */
+    /** Whether the bytes in flight to this mirror must be counted. */
     static boolean lowOnSpace(MirrorSession session) {
         return session.freeBytes() < LOW_SPACE_BYTES;
     }
 
-    /** For a change that must reach all of {@code mirrors}. */
+    /** Checks a change that must reach all of {@code mirrors}. */
     static Verdict verdict(Collection<MirrorSession> mirrors, long cost) {
         Verdict worst = Verdict.FITS;
         for (MirrorSession session : mirrors) {
@@ -65,7 +64,7 @@ final class SpaceCheck {
         return worst;
     }
 
-    /** For a change that must reach this mirror. */
+    /** Checks a change that must reach this mirror. */
     static Verdict verdict(MirrorSession session, long cost) {
         if (cost > 0 && session.freeSpaceOutdated()) {
             return Verdict.UNKNOWN;

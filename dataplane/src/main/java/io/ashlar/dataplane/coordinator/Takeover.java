@@ -18,16 +18,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * From the grant to the activation (protocol.md, "Takeover"): 1. fence the in-sync mirrors; 2. keep
- * those that may be trusted; 3. roll them forward to the highest position among them by replaying
- * tail records under their original positions (H12); 4. propose {@code Activate}. A crash anywhere
- * before it commits has changed nothing; a session that breaks on the way begins again at 1, in the
- * same epoch. Who is left behind is left behind on the word of those who are kept, given after that
- * was decided: one that answered the fence may have gone for good while others were waited for.
+ * Runs an extent's recovery from the lease grant to the activation (protocol.md, "Takeover").
  *
- * <p>After an operator's override (P6) the set is who goes on, whatever others hold: between 3 and
- * 4 it is made whole ({@link ForcedPromotion}), and promises that those who count no longer may
- * have given to an earlier coordinator run out.
+ * <ol>
+ *   <li>Fence the in-sync mirrors.
+ *   <li>Keep the mirrors that can be trusted.
+ *   <li>Roll them forward to the highest position among them, by replaying the missing changes
+ *       under their original positions (H12).
+ *   <li>Propose {@code Activate}.
+ * </ol>
+ *
+ * <p>A crash before the proposal commits is harmless. If a session breaks, the takeover restarts at
+ * step 1 in the same epoch. A member is excluded only after the kept mirrors have replied once
+ * more, because they may have died while the takeover waited for it (H22).
+ *
+ * <p>After an operator's override (P6), the in-sync set names the survivor, whatever other mirrors
+ * hold. Before step 4, {@link ForcedPromotion} promotes it, and the takeover waits until read
+ * leases that abandoned mirrors may have granted have expired.
  */
 final class Takeover {
 
@@ -44,13 +51,13 @@ final class Takeover {
     /** When the lease was granted. */
     private final long startedAt;
 
-    /** Who goes on; chosen anew after a session broke. */
+    /** The mirrors to keep. They are chosen again after a session breaks. */
     private List<MirrorSession> keep = List.of();
 
-    /** The furthest position among them. */
+    /** The highest position among them. */
     private Position end = Position.START;
 
-    /** Whether unflushed writes may be gone. */
+    /** Whether unflushed writes may have been lost. */
     private boolean lossy;
 
     /** One for each kept mirror, after an override. */
@@ -59,18 +66,16 @@ final class Takeover {
     /** The id of the last {@code ReadTail}. */
     private long tailRequest;
 
-    /** Who has yet to answer it. */
+    /** The mirror that has yet to answer it. */
     private Optional<MirrorSession> tailSource = Optional.empty();
 
-    /** The last seq of the tail that was passed on. */
+    /** The last seq that was replayed to the lagging mirrors. */
     private long tailSentTo;
 
-    /**
-     * Who lacks what every in-sync mirror had acknowledged: it has lost that, and does not know.
-     */
+    /** Mirrors that lack committed changes: they have lost writes without knowing it (H24). */
     private final Set<MirrorId> lostWrites = new HashSet<>();
 
-    /** When {@link #keep} was chosen: only later answers count (H22). */
+    /** When {@link #keep} was chosen. Only later replies count (H22). */
     private long decidedAt;
 
     /** When rolling forward last made progress. */
@@ -84,17 +89,17 @@ final class Takeover {
         this.startedAt = state.now();
     }
 
-    /** Position of the last change before this epoch. */
+    /** The position of the last change before this epoch. */
     Position end() {
         return end;
     }
 
-    /** Whether it only waits for the metadata group. */
+    /** Whether the activation has been proposed. */
     boolean proposed() {
         return phase == Phase.ACTIVATING;
     }
 
-    /** Sends what can be sent, decides what can be decided. */
+    /** Fences members that have no session, and advances the current phase. */
     void advance() {
         for (MirrorSession session : state.sessions()) {
             boolean retry =
@@ -119,15 +124,14 @@ final class Takeover {
     }
 
     /**
-     * A session broke. What was begun begins again with new sessions for all: what a mirror said of
-     * its last position is no longer so once it was sent tail records. A proposal cannot be taken
-     * back.
+     * Restarts the takeover with new sessions after one broke. The positions that mirrors reported
+     * are outdated once changes were replayed to them. A proposed activation cannot be withdrawn.
      */
     void broken(MirrorSession session) {
         boolean inFlight = phase == Phase.ROLLING || phase == Phase.PROMOTING;
         if (inFlight && keep.contains(session)) {
             phase = Phase.FENCING;
-            // One that refuses is left alone for a while, so that the others can go on without it.
+            // A failed mirror is not fenced again yet, so the others can proceed without it.
             keep.stream()
                     .filter(other -> other.state() != MirrorSession.State.FAILED)
                     .forEach(other -> other.reset(state.now()));
@@ -158,8 +162,8 @@ final class Takeover {
         } else if (trusted.isEmpty()
                 && answered.size() == state.row().inSync().size()
                 && !answered.isEmpty()) {
-            // The power of them all was lost (P5): the one that holds most goes on, alone.
-            // If all were rolled back, only an operator can give up the flushed data (P6).
+            // All members lost power (P5): the one with the highest position continues alone. If
+            // all were rolled back, only an operator may give up the flushed data (P6).
             answered.stream()
                     .filter(session -> !rolledBack(session))
                     .max(byPosition)
@@ -168,14 +172,14 @@ final class Takeover {
                         roll(List.of(best), best);
                     });
         }
-        // else: wait. A silent member may hold what no other does, and only it (P6).
+        // Otherwise wait: a silent member may hold the only copy of some writes (P6).
     }
 
     private boolean mayBeTrusted(MirrorSession session) {
         return !session.suspect() && !lostWrites.contains(session.mirror()) && !rolledBack(session);
     }
 
-    /** Whether the tables know of a later state than the mirror has (H33). */
+    /** Whether the metadata records a later state than the mirror has (H33). */
     private boolean rolledBack(MirrorSession session) {
         ExtentRow row = state.row();
         return row.rolledBack().contains(session.mirror())
@@ -183,10 +187,10 @@ final class Takeover {
     }
 
     /**
-     * A mirror refused a request. True if that was for changes that it does not keep: a mirror
-     * keeps a change until every in-sync mirror has it, so it is well, and those that lack the
-     * change have lost it. Without this rule the healthy would count as refusing, and the one that
-     * lost writes would go on alone (P5).
+     * Handles a rejected request, and returns true if it was the {@code ReadTail}. A mirror keeps
+     * each change until it is committed, so the source is healthy, and the mirrors that lack the
+     * change have lost it. Without this rule the healthy mirror would count as failed, and the one
+     * that lost writes would continue alone (P5, H24).
      */
     boolean refusesTail(MirrorSession session) {
         boolean refuses = phase == Phase.ROLLING && tailSource.filter(session::equals).isPresent();
@@ -225,7 +229,7 @@ final class Takeover {
         }
     }
 
-    /** An answer to a takeover's request, or to nobody's. */
+    /** Handles any reply that arrives during the takeover. */
     void received(MirrorReply reply) {
         if (reply instanceof MirrorReply.Tail tail) {
             received(tail);
@@ -263,7 +267,7 @@ final class Takeover {
         finishRolling();
     }
 
-    /** One that has answered the fence and nothing since is waited for like one that has not. */
+    /** Treats a mirror that fell silent after the fence like one that never answered it. */
     private void fenceSilentAgain() {
         if (phase == Phase.ROLLING && keep.size() > 1) {
             keep.stream()
@@ -274,8 +278,8 @@ final class Takeover {
     }
 
     /**
-     * A mirror answers for itself while its disk hangs. Who has not moved for so long counts as one
-     * that did not answer the fence, if there are others: what it alone holds was never
+     * Excludes a mirror that has made no progress within the slow limit, if others remain. Its disk
+     * may hang while it still answers heartbeats. Changes that only it holds were never
      * acknowledged.
      */
     private void excludeHungMirror() {
@@ -295,7 +299,7 @@ final class Takeover {
         return keep.size() < state.row().inSync().size();
     }
 
-    /** A mirror has renewed its promise. */
+    /** Called when a mirror has renewed its read lease. */
     void readLeaseRenewed() {
         finishRolling();
     }
@@ -320,10 +324,10 @@ final class Takeover {
     private void finishPromotion() {
         boolean readLeasesExpired = state.now() - startedAt > state.timing.term();
         if (readLeasesExpired && promotions.stream().allMatch(ForcedPromotion::done)) {
-            // What the mirror wrote of its own after it had left the extent's history is no part of
-            // what it shares with the others, though it is what the extent holds from now on (H11).
-            // With a block that does not count as changed it shares nothing: others may hold it
-            // as of any change, each as of another.
+            // The epoch starts where the mirror diverged from the extent's history. Its later
+            // changes become the extent's content, but no other mirror shares them (H11). If a
+            // stale block kept its old seq, nothing is shared, because each mirror may hold a
+            // different version of it (H23).
             activate(
                     promotions.stream().allMatch(ForcedPromotion::complete)
                             ? SharedHistory.lastShared(end, state.row().history()) + 1
@@ -357,11 +361,14 @@ final class Takeover {
             case NONE -> LeaveReason.UNREACHABLE;
             case FENCING -> LeaveReason.SILENT;
             case FAILED -> LeaveReason.REFUSES;
-            case READY -> mayBeTrusted(session) ? LeaveReason.SILENT : LeaveReason.LOST; // too late
+            case READY ->
+                    mayBeTrusted(session)
+                            ? LeaveReason.SILENT
+                            : LeaveReason.LOST; // replied too late
         };
     }
 
-    /** Who was in sync and is not kept. */
+    /** The members that the activation excludes, with the reasons. */
     Map<MirrorId, LeaveReason> leftBehind() {
         return leftBehind;
     }

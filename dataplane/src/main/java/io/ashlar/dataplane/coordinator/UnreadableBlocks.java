@@ -9,9 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Blocks that members could not read when a resync asked for them. Each is left alone for a while,
- * so that everything else is copied, and then asked for again: it may have been repaired from
- * another member, or written anew.
+ * The blocks that members failed to read for a resync. They are skipped for 2 s so that the rest
+ * can be copied, and then retried, because they may have been repaired or overwritten.
  */
 final class UnreadableBlocks {
 
@@ -27,7 +26,7 @@ final class UnreadableBlocks {
     private final Map<Place, Bad> bad = new HashMap<>();
     private final Set<Long> reported = new HashSet<>();
 
-    /** Blocks of one page that a member failed to read. */
+    /** Records blocks of one page that a member failed to read. */
     void addBlocks(MirrorId mirror, int page, long[] blocks, long now) {
         long[] mask = new long[WORDS];
         for (long block : blocks) {
@@ -36,7 +35,7 @@ final class UnreadableBlocks {
         add(mirror, page, mask, now);
     }
 
-    /** The same as the bits of the page. */
+    /** Records such blocks, given as a page mask. */
     void add(MirrorId mirror, int page, long[] mask, long now) {
         long[] all = mask.clone();
         Bad before = bad.get(new Place(mirror, page));
@@ -59,12 +58,12 @@ final class UnreadableBlocks {
         return 1L << (block % Long.SIZE);
     }
 
-    /** True once a block: everybody failed to read it. */
+    /** Returns true the first time for each block, so that it is reported only once. */
     boolean report(long block) {
         return reported.add(block);
     }
 
-    /** A page's mask without what this mirror failed to read a moment ago. */
+    /** Returns a page mask without the blocks that this mirror recently failed to read. */
     long[] without(MirrorId mirror, int page, long[] mask, long now) {
         Place place = new Place(mirror, page);
         Bad there = bad.get(place);

@@ -38,15 +38,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A volume under one granted lease: whole-block requests in, one {@link ExtentCoordinator} an
- * extent below. Byte granularity is added by {@link ByteAccess}.
+ * Coordinates a volume under one lease. It splits whole-block requests among one {@link
+ * ExtentCoordinator} per extent. {@link ByteAccess} adds byte granularity.
  *
- * <p>All calls on the volume's one thread. An object serves one epoch, once: after {@code resigned}
- * it does nothing more, and its epoch is never used again (protocol.md, H13).
+ * <p>All calls run on the volume's thread. An instance serves exactly one epoch. After it has
+ * resigned it does nothing, and its epoch is never used again (protocol.md, H13).
  */
 public final class VolumeCoordinator {
 
-    /** Longest record: a page. */
+    /** The longest data record: one page. */
     private static final int RECORD_BLOCKS = Blocks.PER_PAGE;
 
     /** Longest run of zeros in one record, 256 MiB. */
@@ -71,19 +71,19 @@ public final class VolumeCoordinator {
     private boolean serving;
     private boolean resigned;
 
-    /** The extent that was last asked on behalf of all. */
+    /** The extent that was last polled on behalf of the whole volume. */
     private int turn;
 
     private long probedAt;
 
     /**
-     * Begins the takeover.
+     * Starts the takeover.
      *
-     * @param cluster for the labels of mirrors
-     * @param epoch that was granted, never used before
+     * @param cluster the cluster id for the mirrors' labels
+     * @param epoch the granted epoch, which must not have been used before
      * @param view the rows that came with the grant
      * @param self this server, whose mirrors are preferred for reads
-     * @param origin what the volume has where it was never written, if it is a clone
+     * @param origin the source of unwritten blocks, if the volume is a clone
      */
     public VolumeCoordinator(
             ClusterId cluster,
@@ -151,12 +151,12 @@ public final class VolumeCoordinator {
         return server != null && server.state() == ServerState.ALIVE;
     }
 
-    /** Under which lease it serves. */
+    /** Returns the epoch of its lease. */
     public long epoch() {
         return epoch;
     }
 
-    /** The servers to which it needs links. */
+    /** Returns the servers to which it needs links. */
     public Set<ServerId> servers() {
         return Collections.unmodifiableSet(servers);
     }
@@ -193,13 +193,13 @@ public final class VolumeCoordinator {
         }
     }
 
-    /** Whether these blocks lie in extents that were never changed, as far as is known here. */
+    /** Whether these blocks lie in extents that are known to be unwritten. */
     boolean blank(long first, long count) {
         return layout.split(first, count, Integer.MAX_VALUE).stream()
                 .allMatch(piece -> extent(piece).blank());
     }
 
-    /** The kinds of {@code count} blocks of the volume, as {@code PageImage} names them. */
+    /** Returns the block status of {@code count} blocks, as {@code PageImage} kinds. */
     public void survey(long first, int count, Reply<byte[]> reply) {
         ScatterGather.kinds(
                 layout.split(first, count, ZERO_BLOCKS),
@@ -208,10 +208,7 @@ public final class VolumeCoordinator {
                 reply);
     }
 
-    /**
-     * Which of {@code count} blocks hold data that the volume has from its origin, counted from the
-     * first.
-     */
+    /** Finds the blocks of a range that hold inherited data, relative to its first block. */
     void findInherited(long first, int count, Reply<BitSet> reply) {
         survey(
                 first,
@@ -229,7 +226,7 @@ public final class VolumeCoordinator {
                         reply));
     }
 
-    /** Which of {@code count} blocks the volume has from its origin, counted from the first. */
+    /** Returns the inherited blocks of a range, relative to its first block. */
     BitSet inherited(long first, int count) {
         BitSet found = new BitSet(count);
         for (Layout.Piece piece : layout.split(first, count, ZERO_BLOCKS)) {
@@ -239,7 +236,7 @@ public final class VolumeCoordinator {
         return found;
     }
 
-    /** Answers when all changes of a range have committed that were asked for before. */
+    /** Replies once all earlier changes of a range have committed. */
     void awaitCommits(long first, int count, Reply<byte[]> reply) {
         ScatterGather.kinds(
                 layout.split(first, count, ZERO_BLOCKS),
@@ -248,18 +245,18 @@ public final class VolumeCoordinator {
                 reply);
     }
 
-    /** What every device that has a part of the volume has room for. */
+    /** The least free space of any device that holds a required mirror. */
     long freeBytes() {
         return extents.stream().mapToLong(ExtentCoordinator::freeBytes).min().orElse(0);
     }
 
-    /** Nothing is inherited any more: what was is copied, and its origin may be gone. */
+    /** Ends inheritance: all inherited blocks have been copied, and the origin may be deleted. */
     public void standsAlone() {
         extents.forEach(ExtentCoordinator::standsAlone);
         labels.originCopied();
     }
 
-    /** Covers every extent (P4, H18). */
+    /** Flushes every extent on behalf of a client (P4, H18). */
     public void flush(Reply<Done> reply) {
         flushExtents(
                 Reply.then(
@@ -271,9 +268,9 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * The same for whom no client asked: nobody is told of a loss by it (P5). Extents with nothing
-     * to flush stay idle. A later coordinator may have more to flush: any one extent rules that
-     * out.
+     * Flushes without counting as a client's flush for loss reporting (P5). Clean extents stay
+     * idle. A later coordinator could have more to flush, but the read leases of any one extent
+     * rule that out.
      */
     void flushExtents(Reply<Done> reply) {
         List<ExtentCoordinator> dirty = new ArrayList<>();
@@ -295,9 +292,9 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * Runs {@code action} when it is certain that no later coordinator served the volume as this
-     * was asked. The promises of one extent's required mirrors say so (P2), whichever it is: a
-     * later one serves when it has taken over all.
+     * Runs {@code action} once it is certain that no later coordinator was serving the volume when
+     * this was called. The read leases of any one extent prove that (P2), because a successor
+     * serves only after it has taken over all extents.
      */
     public void confirm(Runnable action) {
         unconfirmed.add(action);
@@ -313,7 +310,7 @@ public final class VolumeCoordinator {
             unconfirmed.clear();
             certain.forEach(Runnable::run);
         } else {
-            nextInTurn().use(); // the mirrors of some may be gone
+            nextInTurn().use(); // rotate: some extents may have no mirrors left
         }
     }
 
@@ -336,9 +333,9 @@ public final class VolumeCoordinator {
         return extents.get(piece.extent());
     }
 
-    // ---- what arrives ----
+    // ---- incoming events ----
 
-    /** The link to a server came up or went down; the own server counts as one that is up. */
+    /** The link to a server came up or went down. The local server counts as always linked. */
     public void link(ServerId server, boolean up) {
         if (up) {
             linked.add(server);
@@ -348,7 +345,7 @@ public final class VolumeCoordinator {
         extents.forEach(extent -> extent.link(server, up));
     }
 
-    /** A reply of a mirror. */
+    /** Handles a mirror's reply. */
     public void received(FromMirror message) {
         ExtentCoordinator extent = byMirror.get(message.mirror());
         if (extent != null) {
@@ -361,17 +358,17 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * The rows as they were read now: mirrors may have been planned that have to be copied to, and
-     * others that are to go. Ignored if they were read under an earlier epoch.
+     * Applies freshly read rows, which may add or retire mirrors and plan snapshots. Rows that were
+     * read under an earlier epoch are ignored.
      */
     public void replanned(VolumeView view) {
         long leased = view.volume().lease().epoch();
         if (leased > epoch) {
-            // Whoever has that lease may wait to be needed: the mirrors would never move.
+            // The new lease holder may never fence this one, and mirrors would then never move.
             resign("the lease is under epoch " + leased);
         }
         if (leased == epoch && view.volume().sizeBytes() != sizeBytes) {
-            // Mirrors take another size with the fence of an epoch, and with nothing else.
+            // Mirrors learn a new size only from the fence of a new epoch.
             resign("the volume has grown to " + new ByteSize(view.volume().sizeBytes()));
         }
         if (resigned || leased != epoch) {
@@ -395,10 +392,10 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * Whether there is no link to any in-sync mirror, though the server of one is alive: others may
-     * reach what cannot be reached from here.
+     * Whether this server has no link to any in-sync mirror although one of their servers is alive.
+     * Another server may then be able to serve the volume.
      *
-     * @param view the rows as they are now
+     * @param view the current rows
      */
     public boolean cutOff(VolumeView view) {
         return extents.stream().allMatch(ExtentCoordinator::cutOff)
@@ -409,14 +406,14 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * Whether mirrors are about to come or go, or are missing, so that {@link #replanned} should be
-     * called.
+     * Whether snapshots are planned, or mirrors are moving or missing, so that {@link #replanned}
+     * should be called periodically.
      */
     public boolean unsettled() {
         return takingSnapshots() || extents.stream().anyMatch(ExtentCoordinator::unsettled);
     }
 
-    /** The metadata group answered a proposal. */
+    /** Handles the metadata group's answer to a proposal. */
     public void changed(Command.MemberChange change, Answer.MemberResult result) {
         ExtentCoordinator extent = byExtent.get(change.extent());
         if (extent != null) {
@@ -425,7 +422,7 @@ public final class VolumeCoordinator {
         }
     }
 
-    /** Time has passed; to be called every 25 ms or so. */
+    /** Handles timeouts and renewals. Call it about every 25 ms. */
     public void tick() {
         for (ExtentCoordinator extent : extents) {
             if (!extent.quiescent()) {
@@ -434,7 +431,7 @@ public final class VolumeCoordinator {
         }
         if (port.now() - probedAt >= timing.probeEvery()) {
             probedAt = port.now();
-            nextInTurn().probe(); // mirrors that are dropped do not say so unasked
+            nextInTurn().probe(); // a deleted mirror does not announce itself
         }
         confirmIfCertain();
         if (serving && !resigned) {
@@ -444,7 +441,7 @@ public final class VolumeCoordinator {
         }
     }
 
-    /** Whether ticks may come late, until it sends or receives something. */
+    /** Whether ticks may be delayed until the next message is sent or received. */
     public boolean quiescent() {
         return serving
                 && unconfirmed.isEmpty()
@@ -465,43 +462,47 @@ public final class VolumeCoordinator {
         }
     }
 
-    /** Steps down with all its extents. Callable at any time, once effective. */
+    /**
+     * Steps down with all extents. May be called at any time; only the first call has an effect.
+     */
     public void resign(String why) {
         if (!resigned) {
             resigned = true;
             try {
                 extents.forEach(extent -> extent.stepDown(why));
             } finally {
-                port.resigned(why); // also if what ends it keeps the mirrors from hearing of it
+                port.resigned(why); // even if notifying the mirrors throws
             }
         }
     }
 
-    /** The metadata group did not take the word that a snapshot is taken: it is taken anew. */
+    /** Retries a snapshot whose report the metadata group has rejected. */
     public void notTaken(Command.SnapshotTaken snapshot) {
         snapshots.takeAgain(snapshot.snapshot());
     }
 
-    /** All volumes of a snapshot are as far as this coordinator said that its own was. */
+    /**
+     * Called when all volumes of a group snapshot have reached the stage that this one reported.
+     */
     public void advanced(Command.AdvanceSnapshot step) {
         if (!resigned) {
             snapshots.advanced(step);
         }
     }
 
-    /** They never will be. */
+    /** Called when a group snapshot was aborted. */
     public void givenUp(Command.AdvanceSnapshot step) {
         if (!resigned) {
             snapshots.over(step.snapshot());
         }
     }
 
-    /** Whether a snapshot is planned that the metadata group does not know to be taken. */
+    /** Whether a snapshot is planned and not yet recorded as taken. */
     public boolean takingSnapshots() {
         return snapshots.inFlight();
     }
 
-    /** Whether a mirror is being brought back. */
+    /** Whether a mirror is being resynced or retired. */
     public boolean resyncing() {
         for (ExtentCoordinator extent : extents) {
             if (!extent.quiescent() && extent.resyncing()) {
@@ -512,13 +513,13 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * How one extent stands, for status displays and checkers.
+     * The state of one extent, for status output and the simulator's checkers.
      *
-     * @param row as last known
-     * @param active whether it serves
-     * @param required those without whom nothing is acknowledged
-     * @param promised whether every one of them holds its promise now
-     * @param committed every change up to this seq is on all of them
+     * @param row the last known row
+     * @param active whether it serves requests
+     * @param required the mirrors that must acknowledge every write
+     * @param promised whether the read leases of all of them are valid now
+     * @param committed the seq up to which all of them have every change
      */
     public record ExtentStatus(
             ExtentRow row,
@@ -527,7 +528,7 @@ public final class VolumeCoordinator {
             boolean promised,
             long committed) {}
 
-    /** How many mirrors there are of those that there should be. */
+    /** Returns the volume's current redundancy and replication lag. */
     public Redundancy redundancy() {
         int inSync = Integer.MAX_VALUE;
         int missing = 0;
@@ -543,7 +544,7 @@ public final class VolumeCoordinator {
                 extents.getFirst().mirrorsWanted(), inSync, missing, blocksToCopy, lags);
     }
 
-    /** How every extent stands. */
+    /** Returns the state of every extent. */
     public List<ExtentStatus> status() {
         return extents.stream().map(ExtentCoordinator::status).toList();
     }

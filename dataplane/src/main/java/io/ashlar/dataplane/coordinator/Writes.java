@@ -21,23 +21,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Gives changes their seq, sends them to every required mirror and every resync target, and commits
- * them in order once every required mirror has them (P1). A change queues before it has a seq while
- * its page is being copied, while it is unknown whether there is room for it, and while several
- * volumes wait to be cut at one instant.
+ * Orders an extent's changes. It assigns each a seq, sends it to every required mirror and resync
+ * target, and commits it in order once every required mirror has it (P1). A change queues without a
+ * seq while its page is being copied, while free space is unknown, and while a group snapshot holds
+ * changes back.
  */
 final class Writes {
 
-    /** A change that waits, without a seq. */
+    /** A change that waits for its seq. */
     private record Queued(Change change, Reply<Done> reply) {}
 
-    /** A lock of a page, and what is to be done once no write to it is open. */
+    /** A page lock, with the action to run once the page has no uncommitted writes. */
     private record PageLock(Optional<Runnable> quiet) {
 
         static final PageLock GRANTED = new PageLock(Optional.empty());
     }
 
-    /** Told of every change as it gets its seq, and before it is acknowledged. */
+    /** Notified when a change gets its seq, and again just before it is acknowledged. */
     interface Listener {
         void sequenced(JournalRecord.Write record);
 
@@ -50,27 +50,27 @@ final class Writes {
     /** Changes with a seq above {@link #committed}, in order and without a gap. */
     private final ArrayDeque<UncommittedWrite> open = new ArrayDeque<>();
 
-    /** Pages that a resync copies, or waits to. */
+    /** The pages that a resync is copying or waiting to copy. */
     private final Map<Integer, PageLock> locks = new HashMap<>();
 
     /** Resync targets that have been sent every change since their start. */
     private final Set<MirrorSession> receiving = new HashSet<>();
 
-    /** Changes without a seq, in the order in which they came. */
+    /** Changes without a seq, in arrival order. */
     private List<Queued> queued = new ArrayList<>();
 
-    /** Whether one of them waits for news of a device's room. */
+    /** Whether a queued change waits for a free space report. */
     private boolean awaitsSpace;
 
-    /** Whether all changes queue, for a snapshot of several volumes. */
+    /** Whether all changes queue, for a group snapshot. */
     private boolean holds;
 
     private long firstSeq = 1;
 
-    /** Of the next change; none is given twice in an epoch. */
+    /** The seq of the next change. No seq is used twice in an epoch. */
     private long nextSeq = 1;
 
-    /** Every change up to this seq is on every required mirror, and answered. */
+    /** Every change up to this seq is on every required mirror and has been acknowledged. */
     private long committed;
 
     Writes(ExtentState state, Listener listener) {
@@ -78,14 +78,14 @@ final class Writes {
         this.listener = listener;
     }
 
-    /** The epoch's first seq is fixed. */
+    /** Sets the epoch's first seq. */
     void begin(long firstSeq) {
         this.firstSeq = firstSeq;
         nextSeq = firstSeq;
         committed = firstSeq - 1;
     }
 
-    /** Of the first change under this epoch. */
+    /** The seq of the epoch's first change. */
     long firstSeq() {
         return firstSeq;
     }
@@ -116,9 +116,9 @@ final class Writes {
     }
 
     /**
-     * Takes a snapshot: it comes behind what has a seq, and before all else. Unlike other changes
-     * it waits for no page, so that a volume's extents are cut at one moment; what a page being
-     * copied holds is the same before and after it.
+     * Sets a snapshot point after all sequenced changes and before all queued ones. It waits for no
+     * page lock, so that all extents get theirs at the same instant. That is safe because it
+     * changes no block of a page that is being copied.
      */
     Position snapshot(SnapshotId id, Reply<Done> reply) {
         Position at = new Position(state.epoch, nextSeq);
@@ -126,7 +126,7 @@ final class Writes {
         return at;
     }
 
-    /** Gives a change its seq, or has it wait; false if there is no room for it (P8). */
+    /** Sequences or queues a change. Returns false if there is no space for it (P8). */
     private boolean place(Queued asked) {
         Change change = asked.change();
         if (mustQueue(change)) {
@@ -157,13 +157,13 @@ final class Writes {
         if (locks.isEmpty() && queued.isEmpty()) {
             return false;
         }
-        // Data queues behind a write that waits for room: smaller writes would starve it.
+        // Data queues behind a write that waits for space, or smaller writes would starve it.
         return (awaitsSpace && change instanceof Change.Data)
                 || locked(change.range())
                 || queued(change.range());
     }
 
-    /** Has all changes wait that come now, or lets them go. */
+    /** Starts or stops holding back new changes. */
     void hold(boolean on) {
         holds = on;
         if (!on) {
@@ -171,7 +171,7 @@ final class Writes {
         }
     }
 
-    /** Takes up what waits, in order, as far as it can go on. */
+    /** Retries the queued changes in order. */
     private void resume() {
         List<Queued> again = queued;
         queued = new ArrayList<>();
@@ -182,7 +182,7 @@ final class Writes {
                 refused.add(asked);
             }
         }
-        refused.forEach(this::refuse); // only now: who hears of it may ask for something new
+        refused.forEach(this::refuse); // last, because a callback may submit new changes
     }
 
     private boolean locked(BlockRange range) {
@@ -213,8 +213,8 @@ final class Writes {
     }
 
     /**
-     * A mirror that is not required receives changes only while its resync says so, and its device
-     * has room: what another mirror's clients write is no reason to fill it to the brim.
+     * Whether to send a change to a mirror. A resync target receives changes only while its device
+     * has space, so that client writes do not fill it completely.
      */
     private boolean admit(MirrorSession session, long cost) {
         if (state.required(session)) {
@@ -226,7 +226,7 @@ final class Writes {
         return receiving.contains(session);
     }
 
-    /** Whether a resync target gets all changes: not if one found no room. */
+    /** Whether a resync target still receives all changes. It stops when one does not fit. */
     boolean receives(MirrorSession target) {
         return receiving.contains(target);
     }
@@ -239,7 +239,7 @@ final class Writes {
         receiving.remove(target);
     }
 
-    /** A mirror has told its room anew: counts what is on its way there, if that matters. */
+    /** Recounts the bytes in flight to a mirror after a free space report, if space is low. */
     void count(MirrorSession session) {
         long bytesInFlight = 0;
         if (SpaceCheck.lowOnSpace(session)) {
@@ -253,7 +253,7 @@ final class Writes {
         session.setBytesInFlight(bytesInFlight);
     }
 
-    /** Sends a member whose session is new what it does not have. */
+    /** Resends the uncommitted writes that a reconnected member lacks. */
     void resend(MirrorSession session) {
         for (UncommittedWrite write : open) {
             if (write.seq() > session.acked()) {
@@ -262,7 +262,7 @@ final class Writes {
         }
     }
 
-    /** Commits and answers what every required mirror has. */
+    /** Commits and acknowledges the changes that every required mirror has. */
     void commit() {
         long everywhere = Long.MAX_VALUE;
         for (MirrorSession session : state.required()) {
@@ -280,16 +280,16 @@ final class Writes {
             grantLocks();
         }
         if (awaitsSpace) {
-            resume(); // room may have come
+            resume(); // space may have been freed
         }
     }
 
-    /** Whether {@code session} has every open write. */
+    /** Whether the mirror has every uncommitted write. */
     boolean hasAll(MirrorSession session) {
         return open.isEmpty() || session.acked() >= open.getLast().seq();
     }
 
-    /** When the oldest write that {@code session} lacks was sequenced; now if it lacks none. */
+    /** When the oldest write that the mirror lacks was sequenced; now if it lacks none. */
     long lacksSince(MirrorSession session) {
         for (UncommittedWrite write : open) {
             if (write.seq() > session.acked()) {
@@ -299,7 +299,7 @@ final class Writes {
         return state.now();
     }
 
-    /** The highest seq of an open write that overlaps {@code range}; 0 if none does. */
+    /** The highest seq of an uncommitted write that overlaps {@code range}; 0 if none does. */
     long lastOverlap(BlockRange range) {
         for (Iterator<UncommittedWrite> it = open.descendingIterator(); it.hasNext(); ) {
             UncommittedWrite write = it.next();
@@ -324,7 +324,9 @@ final class Writes {
         return locks.containsKey(page);
     }
 
-    /** Locks a page; {@code quiet} runs, perhaps at once, when no write to it is open. */
+    /**
+     * Locks a page. {@code quiet} runs, perhaps at once, when the page has no uncommitted writes.
+     */
     void lock(int page, Runnable quiet) {
         locks.put(page, new PageLock(Optional.of(quiet)));
         grantLocks();

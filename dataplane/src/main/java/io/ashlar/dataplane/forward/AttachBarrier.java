@@ -8,20 +8,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clients that have come to one volume, and wait until nothing can land on what they write that
- * they had asked for on another way. One roll call serves all that wait; who comes while it is
- * under way waits for the next. On the volume's loop.
+ * Delays newly attached clients of one volume until requests that they sent through other servers
+ * can no longer overwrite their new writes. It does so with a roll call, in which every server
+ * drops its disconnected clients. One roll call serves all waiting clients; a client that attaches
+ * during it waits for the next. Runs on the volume's loop.
  */
 final class AttachBarrier {
 
     private static final Logger LOG = LoggerFactory.getLogger(AttachBarrier.class);
 
-    /** Somebody with clients of the volume. */
+    /** A server that may have clients of the volume. */
     interface Participant {
 
         /**
-         * {@code counted} runs when clients that have left by now can take no effect any more but
-         * by what was executed before.
+         * Runs {@code counted} once no further request of a disconnected client can be executed.
          */
         void callRoll(Runnable counted);
     }
@@ -32,15 +32,15 @@ final class AttachBarrier {
     private int uncounted;
 
     /**
-     * Nobody has come.
+     * Creates a barrier.
      *
-     * @param participants to call, as it stands when a roll call begins
+     * @param participants supplies the servers to check at the start of each roll call
      */
     AttachBarrier(Supplier<List<? extends Participant>> participants) {
         this.participants = participants;
     }
 
-    /** A client has come; {@code settled} runs when it may write. */
+    /** Adds a new client. {@code settled} runs when it may write. */
     void add(Runnable settled) {
         waiting.add(settled);
         if (uncounted == 0) {
@@ -52,12 +52,12 @@ final class AttachBarrier {
         covered = waiting;
         waiting = new ArrayList<>();
         List<? extends Participant> called = participants.get();
-        uncounted = called.size() + 1; // the last is this loop: who answers at once ends nothing
+        uncounted = called.size() + 1; // one more for this method, in case all reply at once
         called.forEach(this::ask);
         counted();
     }
 
-    /** Who fails counts as asked: everybody who comes later would else wait for it for ever. */
+    /** A participant that throws counts as having replied, or later clients would wait for ever. */
     private void ask(Participant one) {
         AtomicBoolean open = new AtomicBoolean(true);
         Runnable once =

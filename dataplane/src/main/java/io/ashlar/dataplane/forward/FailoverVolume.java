@@ -18,29 +18,27 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A client's open volume that outlives the routes on which it is served. When a route is lost, the
- * next one is sought, and every request without an answer is asked again there, in order. If none
- * is found in time, or a route answers nothing again and again, the attachment is lost. On the
- * volume's loop.
+ * A client's attachment that fails over between routes. When a route is lost, it finds another and
+ * resends all unanswered requests in order. If no reply arrives within the timeout, the attachment
+ * is lost. Runs on the volume's loop.
  *
- * <p>Guarantees that a request is asked again only where its older self can take effect no more
- * (protocol.md, "Forwarding"; H17): under a later epoch, which fences the earlier one at every
- * mirror before it serves, or in a later session of the same epoch, which begins when the earlier
- * one is finished. What a route answers after its loss is discarded: the request is under way
- * elsewhere.
+ * <p>A request is resent only when its first copy can no longer take effect (protocol.md,
+ * "Forwarding"; H17). The new route either has a later epoch, which has fenced the old one, or is a
+ * later session of the same epoch, which opens only after the old session has drained. Late replies
+ * from a lost route are discarded, because the request is in flight on the new one.
  */
 public final class FailoverVolume implements AttachedVolume {
 
     /** Finds routes to the volume. */
     public interface Guide {
 
-        /** Replies with a route, or with a failure when it has looked for long enough. */
+        /** Replies with a route, or fails after a timeout. */
         void find(Optional<Route> lost, Reply<Route> reply);
     }
 
     /**
-     * How long a request may stay without an answer for want of a route: longer than any takeover
-     * on a busy machine, and short enough for a client to try another server.
+     * How long a failover may take. It is longer than any takeover on a busy machine, and short
+     * enough for the client to try another server.
      */
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -51,34 +49,36 @@ public final class FailoverVolume implements AttachedVolume {
     private final UnflushedWrites unflushedWrites;
     private final PendingRequests pending = new PendingRequests(this::answered);
 
-    /** As the latest route told it. */
+    /** The export as the latest route describes it. */
     private ExportInfo info;
 
-    /** The latest; its epoch never goes back. */
+    /** The latest route. Its epoch never decreases. */
     private Route route;
 
     /** Whether that route is lost. */
     private boolean lost;
 
-    /** Whether requests only queue: from a loss until they are asked again. */
+    /** Whether new requests are queued: from the loss of a route until the resend. */
     private boolean queueing;
 
     /** Whether the attachment has ended, for good. */
     private boolean over;
 
-    /** Whether the client is going, so that no other route is sought. */
+    /** Whether the client is disconnecting, so that there is no failover. */
     private boolean leaving;
 
-    /** Whether the next flush fails, to tell of lost writes (P5). */
+    /** Whether the next flush fails in order to report lost writes (P5). */
     private boolean mustReportLoss;
 
     /** Whether this server's clients had unflushed writes when the route was lost. */
     private boolean hadUnflushed;
 
-    /** Whether anything was answered since the last loss; if not, the next search pauses first. */
+    /** Whether a reply has arrived since the last failover. If not, the next search is delayed. */
     private boolean answeredSinceLoss = true;
 
-    /** Ends the attachment; runs from a loss until the next answer. */
+    /**
+     * The timer that ends the attachment. It runs from the loss of a route until the next reply.
+     */
     private Optional<Future<?>> limit = Optional.empty();
 
     private Runnable onLost = () -> {};
@@ -87,9 +87,9 @@ public final class FailoverVolume implements AttachedVolume {
     private LongConsumer onRest = nanos -> {};
 
     /**
-     * Begins on a route that has just been found.
+     * Starts on a route that has just been found.
      *
-     * @param unflushedWrites shared by all of the volume's clients at this server
+     * @param unflushedWrites shared by all of the volume's clients on this server
      */
     public FailoverVolume(
             EventLoop loop, Guide guide, UnflushedWrites unflushedWrites, Route route) {
@@ -144,9 +144,9 @@ public final class FailoverVolume implements AttachedVolume {
     }
 
     /**
-     * Asked again under a later epoch, it still covers all that was acknowledged before it: a
-     * coordinator takes everything for dirty when it begins (P4). If the volume went on without
-     * what was not flushed, and some of that was acknowledged here, the next flush says so (P5).
+     * Flushes the volume. A flush that is resent under a later epoch still covers all earlier
+     * writes, because a new coordinator treats everything as dirty (P4). If writes that were
+     * acknowledged here may have been lost, the next flush fails (P5).
      */
     @Override
     public void flush(Reply<Done> reply) {
@@ -167,7 +167,9 @@ public final class FailoverVolume implements AttachedVolume {
         }
     }
 
-    /** Asked again on every route until it is answered, as any request. */
+    /**
+     * Announces the client. Like any request, it is resent on each new route until it is answered.
+     */
     @Override
     public void arrive(Reply<Done> reply) {
         ask(AttachedVolume::arrive, reply, false);
@@ -248,24 +250,24 @@ public final class FailoverVolume implements AttachedVolume {
 
     private void notFound(ErrorCode code) {
         if (code == ErrorCode.FENCED) {
-            giveUp(); // the client may not use the volume any more (H31)
+            giveUp(); // the client may no longer use the volume (H31)
         } else {
             findRouteLater();
         }
     }
 
     private void found(Route next) {
-        clientCheck.run(); // what a client that has left waits for here it may have got elsewhere
+        clientCheck.run(); // a client that left may have resent its requests elsewhere
         if (over) {
             next.volume().detach();
             return;
         }
         if (next.epoch() < route.epoch()) {
-            next.volume().detach(); // an earlier coordinator that does not know of its end
+            next.volume().detach(); // an old coordinator that has not been fenced yet
             findRouteLater();
             return;
         }
-        // A client may also have unflushed writes from the server that it came from.
+        // A client may also have unflushed writes from the server that it used before.
         mustReportLoss |= next.losses() > route.losses() && (hadUnflushed || next.untold());
         hadUnflushed = false;
         route = next;
@@ -304,7 +306,7 @@ public final class FailoverVolume implements AttachedVolume {
         if (!over) {
             end();
             onLost.run();
-            pending.abandon(); // after the client was told: it gets none of these answers
+            pending.abandon(); // after onLost, so the client sees none of these failures
         }
     }
 

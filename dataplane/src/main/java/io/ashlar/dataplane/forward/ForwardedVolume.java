@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * A client's open volume, served by the coordinator on another server. On the volume's loop.
+ * A client's attachment to a volume whose coordinator runs on another server. Runs on the volume's
+ * loop.
  *
- * <p>A long request goes in pieces, each a request of its own at the holder, as NBD allows. An FUA
- * write is FUA in every piece.
+ * <p>A long request is split into pieces that the lease holder executes separately, which NBD
+ * permits. Every piece of an FUA write is FUA.
  */
 final class ForwardedVolume implements AttachedVolume {
 
@@ -79,7 +80,7 @@ final class ForwardedVolume implements AttachedVolume {
                     pieces.size() == 1
                             ? data
                             : Arrays.copyOfRange(data, piece.at(), piece.at() + piece.length());
-            // Here the bytes have entered the cluster: this is where their checksums are made.
+            // The data enters the cluster here, so its checksums are computed here.
             RaggedBytes payload = RaggedBytes.of(offset + piece.at(), bytes);
             session.submit(
                     this,

@@ -16,23 +16,26 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The sessions of one shard with the holders of volumes elsewhere. On the shard's loop. */
+/** One shard's forwarding sessions with remote lease holders. Runs on the shard's loop. */
 public final class Forwarder {
 
-    /** What it needs of the links to other servers. */
+    /** The links to other servers. */
     public interface Wire {
 
-        /** Whether the link is up; it is dialled if it was never wanted before. */
+        /** Whether the link is up. The first call for a server starts connecting. */
         boolean want(ServerId server);
 
-        /** Sends, if the link is up. */
+        /** Sends a message, or drops it if the link is down. */
         void send(ServerId server, ToHolder message);
 
-        /** Whether the server knows of arrivals and roll calls; unknown while the link is down. */
+        /**
+         * Whether the server supports {@code Arrive} and {@code RollCall}. Valid only while the
+         * link is up.
+         */
         boolean callsRoll(ServerId server);
     }
 
-    /** A holder that has not answered by then is to be found again: it may be another by now. */
+    /** The timeout for opening a session. By then the lease may have moved to another server. */
     private static final Duration OPENING = Duration.ofSeconds(1);
 
     private final EventLoop loop;
@@ -41,19 +44,19 @@ public final class Forwarder {
     private final Map<ServerId, Permits> permits = new HashMap<>();
     private long lastNumber;
 
-    /** Without sessions. */
+    /** Creates a forwarder without sessions. */
     public Forwarder(EventLoop loop, Wire wire) {
         this.loop = loop;
         this.wire = wire;
     }
 
-    /** Whether {@link #open} would answer at once. */
+    /** Whether the volume has an open session, so that {@link #open} replies at once. */
     public boolean reaches(VolumeId volume) {
         HolderSession session = sessions.get(volume);
         return session != null && session.open();
     }
 
-    /** Attaches through the session that there is; only if {@link #reaches}. */
+    /** Attaches through the existing session. Call it only if {@link #reaches} is true. */
     public void open(VolumeId volume, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session == null) {
@@ -65,7 +68,9 @@ public final class Forwarder {
         }
     }
 
-    /** Attaches through a session with this holder, begun if there is none; fails within 1 s. */
+    /**
+     * Attaches through a session with this lease holder, opening one if needed. Replies within 1 s.
+     */
     public void open(VolumeId volume, String name, ServerId holder, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
         if (session != null && !session.holder().equals(holder)) {
@@ -80,8 +85,7 @@ public final class Forwarder {
     }
 
     /**
-     * Attaches through whatever session there is; else through one with this holder, which had the
-     * volume when it was last heard of.
+     * Attaches through any existing session, or else opens one with the last known lease holder.
      */
     public void rejoin(VolumeId volume, String name, ServerId holder, Reply<Route> reply) {
         HolderSession session = sessions.get(volume);
@@ -121,7 +125,7 @@ public final class Forwarder {
         }
     }
 
-    /** A holder answered. */
+    /** Handles a message from a lease holder. */
     public void received(ServerId server, FromHolder message) {
         HolderSession session = sessions.get(message.volume());
         if (session != null
@@ -139,7 +143,9 @@ public final class Forwarder {
         }
     }
 
-    /** Whether the holder believes in a session that is over here: it would wait for its end. */
+    /**
+     * Whether the lease holder considers the session open, and so must be told that it has ended.
+     */
     private static boolean impliesOpenSession(ForwardReply reply) {
         return reply instanceof ForwardReply.Opened || reply instanceof ForwardReply.RollCall;
     }

@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * One session of this process with the holder of a volume, shared by all of its clients that are
- * attached through here. Opens, carries requests, and ends once and for all: with its last client,
- * or by loss, upon which its requests are never answered. On the volume's loop.
+ * This process's forwarding session with a volume's lease holder, shared by all local clients of
+ * the volume. It ends for good when its last client detaches or when it is lost. The requests of a
+ * lost session are never answered. Runs on the volume's loop.
  */
 final class HolderSession {
 
@@ -103,8 +103,9 @@ final class HolderSession {
     }
 
     /**
-     * The holder says it once, when the session opens. Its clients are told until one of them was
-     * and all have had time to come back, as the holder has it for its own.
+     * Whether new clients must be told of a loss. The lease holder reports this only when the
+     * session opens, so its rule is repeated here: tell clients until one has flushed and the grace
+     * period has passed.
      */
     private boolean untold() {
         return untold && !(told && late);
@@ -114,7 +115,7 @@ final class HolderSession {
         late = true;
     }
 
-    /** The link is up. */
+    /** Sends {@code Open}, once the link is up. */
     void hello() {
         send(new ForwardRequest.Open());
     }
@@ -134,7 +135,7 @@ final class HolderSession {
         }
     }
 
-    /** A client that is new here may come from anywhere. */
+    /** Announces a new client to the lease holder, if its version supports that. */
     void arrive(ForwardedVolume client, Reply<Done> reply) {
         if (forwarder.callsRoll(holder)) {
             submit(client, ForwardRequest.Arrive::new, 0, ReplyAdapter.done(reply));
@@ -176,15 +177,15 @@ final class HolderSession {
         }
         List<Reply<Route>> ready = List.copyOf(waiting);
         waiting.clear();
-        // All count before any is told: who left meanwhile detaches at once, and were the session's
-        // last, others would be given a way over a session that is over.
+        // Register all clients before replying to any. One that has left detaches at once, which
+        // would end the session if it were the only client.
         List<Route> routes = ready.stream().map(_ -> client()).toList();
         for (int i = 0; i < routes.size(); i++) {
             ready.get(i).done(routes.get(i));
         }
     }
 
-    /** The answer goes behind all that was sent for clients that turn out to have left. */
+    /** Drops disconnected clients. The reply follows all requests that were sent for them. */
     private void callRoll() {
         List.copyOf(clients).forEach(ForwardedVolume::callRoll);
         if (state == State.OPEN) {
@@ -209,18 +210,18 @@ final class HolderSession {
             send(new ForwardRequest.Leave());
             List<Call> last = List.copyOf(calls.values());
             end(ErrorCode.UNAVAILABLE, "the last client has detached");
-            last.forEach(Call::abandon); // those who asked have gone, and count on an answer
+            last.forEach(Call::abandon); // their callers still expect a reply
         }
     }
 
-    /** Not opened in time. */
+    /** Ends the session if it has not opened in time. */
     void expired() {
         if (state == State.OPENING) {
             end(ErrorCode.UNAVAILABLE, "server " + holder + " does not answer");
         }
     }
 
-    /** Ends it for whatever reason; requests without a reply get none. */
+    /** Ends the session. Unanswered requests get no reply. */
     void end(ErrorCode code, String why) {
         if (state == State.OVER) {
             return;
@@ -264,7 +265,7 @@ final class HolderSession {
             return bytes;
         }
 
-        /** Not if its client has gone: it may be asking for the same elsewhere by now. */
+        /** Sends the request, unless its client has left and may have resent it elsewhere. */
         @Override
         public boolean admitted() {
             if (!clients.contains(client)) {

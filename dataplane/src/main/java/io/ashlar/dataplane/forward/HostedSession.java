@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One session of another server's process with a volume that is coordinated here. On the volume's
+ * The lease holder's side of a forwarding session with one remote process. Runs on the volume's
  * loop.
  *
- * <p>Guarantees that its successor begins only when every request that it has executed is answered
- * or can take no effect any more, and that it executes none afterwards (H17).
+ * <p>The next session opens only when every request of this one has been answered or can no longer
+ * take effect. This session executes no request after that (H17).
  */
 final class HostedSession implements AttachBarrier.Participant {
 
@@ -35,39 +35,39 @@ final class HostedSession implements AttachBarrier.Participant {
     private final HostedSessions.Served served;
     private final Consumer<HostedSession> onEnd;
 
-    /** What runs when it is finished, such as the beginning of its successor. */
+    /** Actions to run when the session is finished, such as opening the next session. */
     private final List<Runnable> afterwards = new ArrayList<>();
 
     private final RollCall rollCall = new RollCall();
 
-    /** From the opening until the epoch ends or the session is finished. */
+    /** Present from the opening until the epoch ends or the session is finished. */
     private Optional<Route> attached = Optional.empty();
 
-    /** Whether the sessions before it are finished. */
+    /** Whether all earlier sessions are finished. */
     private boolean begun;
 
     /** Whether it waits for the volume to be served here. */
     private boolean attaching;
 
-    /** Whether it executes nothing more. */
+    /** Whether it has stopped executing requests. */
     private boolean over;
 
-    /** Whether it is over, and nothing of it is under way. */
+    /** Whether it has stopped and has no request in flight. */
     private boolean finished;
 
-    /** Requests that are executed and unanswered; a successor waits for them. */
+    /** The number of requests in flight. The next session waits for them. */
     private int open;
 
-    /** Unanswered arrivals; they count towards the bound only. */
+    /** The number of unanswered {@code Arrive} requests. They count only towards the window. */
     private int arriving;
 
-    /** What the open requests read or write. */
+    /** The bytes that the requests in flight read or write. */
     private long openBytes;
 
     /**
-     * Does nothing until {@link #begin}.
+     * Creates a session that does nothing until {@link #begin}.
      *
-     * @param onEnd called once nothing of the session is left
+     * @param onEnd called when the session is finished
      */
     HostedSession(
             VolumeId volume,
@@ -94,7 +94,7 @@ final class HostedSession implements AttachBarrier.Participant {
         return link;
     }
 
-    /** The sessions before this one are finished. */
+    /** Opens the session. All earlier sessions must be finished. */
     void begin() {
         begun = true;
         if (over) {
@@ -151,7 +151,9 @@ final class HostedSession implements AttachBarrier.Participant {
         opened.volume().onLost(this::lost);
     }
 
-    /** What was executed and not answered is fenced with the epoch: nothing is under way. */
+    /**
+     * Handles the end of the epoch. Unanswered requests are fenced, so none counts as in flight.
+     */
     private void lost() {
         attached.ifPresent(was -> {
             attached = Optional.empty();
@@ -161,7 +163,7 @@ final class HostedSession implements AttachBarrier.Participant {
         });
     }
 
-    /** Executes nothing more; {@code then} runs when nothing is under way. */
+    /** Stops executing requests. {@code then} runs when none is in flight. */
     void end(Runnable then) {
         over = true;
         rollCall.over();
@@ -186,8 +188,8 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     /**
-     * Asks the other side to look whose clients have left. It answers behind everything that it has
-     * sent for them; what comes after the end of the session is not executed either.
+     * Asks the forwarding server to drop its disconnected clients. Its reply follows all requests
+     * that it sent for them. If the session ends instead, later requests are not executed either.
      */
     @Override
     public void callRoll(Runnable counted) {
@@ -207,7 +209,7 @@ final class HostedSession implements AttachBarrier.Participant {
 
     void received(ToHolder message) {
         if (over || attached.isEmpty() || message.epoch() != attached.get().epoch()) {
-            return; // of another epoch, or sent before it could hear of the end
+            return; // from another epoch, or sent before the session ended
         }
         AttachedVolume to = attached.get().volume();
         switch (message.request()) {
@@ -254,7 +256,7 @@ final class HostedSession implements AttachBarrier.Participant {
         }
     }
 
-    /** No successor of this session waits for it: it changes nothing. */
+    /** The next session does not wait for this request, because it changes no data. */
     private void arrive(AttachedVolume to, long id) {
         if (!fits(to, id, 0, 0, 0)) {
             return;
@@ -291,8 +293,8 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     /**
-     * Counts the request in. The other side's front end checks ranges and its permits the amount;
-     * one that does neither must not get further than here.
+     * Validates a request and counts it as in flight. The forwarding server checks the range and
+     * the window too, but a faulty one must be stopped here.
      */
     private boolean fits(AttachedVolume to, long id, long offset, long length, int bytes) {
         if (open + arriving >= Limits.REQUESTS || openBytes + bytes > Limits.BYTES) {
@@ -331,7 +333,7 @@ final class HostedSession implements AttachBarrier.Participant {
 
     private void answered(ForwardReply reply, int bytes) {
         if (attached.isEmpty()) {
-            return; // the epoch ended first, and with it the account
+            return; // the epoch ended first, which reset the count
         }
         open--;
         openBytes -= bytes;

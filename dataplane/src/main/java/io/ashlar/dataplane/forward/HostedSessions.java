@@ -11,16 +11,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The sessions that other servers have with the volumes of one shard. On the shard's loop. */
+/** The sessions through which other servers forward to one shard's volumes. Runs on its loop. */
 public final class HostedSessions {
 
-    /** A volume that this server coordinates. */
+    /** The volumes that this server coordinates. */
     public interface Served {
 
-        /** Attaches if this server serves the volume or can at once have the lease for it. */
+        /** Attaches if this server serves the volume or can acquire its lease at once. */
         void attach(VolumeId volume, Reply<Route> reply);
 
-        /** This server's own clients of the volume look whether they are still there. */
+        /** Drops this server's own clients of the volume that have disconnected. */
         void callRoll(VolumeId volume);
     }
 
@@ -30,12 +30,12 @@ public final class HostedSessions {
     private final Map<Key, HostedSession> sessions = new HashMap<>();
     private final Map<VolumeId, AttachBarrier> arrivals = new HashMap<>();
 
-    /** Without sessions. */
+    /** Creates an instance without sessions. */
     public HostedSessions(Served served) {
         this.served = served;
     }
 
-    /** A server asks for its clients. */
+    /** Handles a forwarded request. */
     public void received(PeerLink<FromPeer> link, ToHolder message) {
         Key key = new Key(link.peer().nonce(), message.volume());
         HostedSession current = sessions.get(key);
@@ -45,7 +45,7 @@ public final class HostedSessions {
             }
         } else if (current != null && current.number() == message.session()) {
             current.received(message);
-        } // else of a session that is over: discarded
+        } // else it belongs to an ended session and is discarded
     }
 
     private void begin(Key key, PeerLink<FromPeer> link, ToHolder open) {
@@ -65,9 +65,9 @@ public final class HostedSessions {
     }
 
     /**
-     * A client has come to a volume that is served here. {@code settled} runs when nothing that it
-     * had asked for before, at whatever server, can take effect any more but by what is executed
-     * already: after 1 s at the latest, or 2 s if others have just come before it.
+     * Announces a new client of a volume that is served here. {@code settled} runs once no further
+     * request that the client sent earlier, through any server, can be executed. That takes at most
+     * 1 s, or 2 s if a roll call is already in progress.
      */
     public void arrived(VolumeId volume, Runnable settled) {
         arrivals.computeIfAbsent(volume, v -> new AttachBarrier(() -> participants(v)))
@@ -88,7 +88,7 @@ public final class HostedSessions {
         return called;
     }
 
-    /** The link is gone, and every session on it. */
+    /** Ends all sessions of a link that has closed. */
     public void closed(PeerLink<FromPeer> link) {
         for (HostedSession session : List.copyOf(sessions.values())) {
             if (session.link().equals(link)) {

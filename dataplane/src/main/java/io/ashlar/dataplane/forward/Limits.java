@@ -1,15 +1,17 @@
 package io.ashlar.dataplane.forward;
 
-/** What may be unanswered at once on one link, in either direction (wire.md, "Forwarding"). */
+/** The flow control limits of one forwarding link (wire.md, "Forwarding"). */
 final class Limits {
 
-    /** Of one piece of a read or a write; pieces begin at multiples of it. */
+    /** The largest piece of a read or write. Requests are split at multiples of it. */
     static final int PIECE_BYTES = 1 << 20;
 
-    /** Of one link: requests. */
+    /** The most requests in flight on one link. */
     static final int REQUESTS = 256;
 
-    /** Of one link: bytes of reads and writes. An eighth of what a link may have waiting. */
+    /**
+     * The most bytes of reads and writes in flight on one link: an eighth of its send queue limit.
+     */
     static final int BYTES = 8 << 20;
 
     private Limits() {}

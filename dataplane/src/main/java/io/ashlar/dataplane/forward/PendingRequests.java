@@ -7,21 +7,24 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client's requests without an answer, in the order in which they came. On one loop. */
+/**
+ * A client's unanswered requests in arrival order, kept so that they can be resent. Not
+ * thread-safe.
+ */
 final class PendingRequests {
 
-    /** How to ask for something. */
+    /** Issues a request on a route. */
     interface Operation<T> {
         void ask(AttachedVolume to, Reply<T> reply);
     }
 
-    /** Hears of answers, before the client does. */
+    /** Notified of each reply before the client is. */
     interface Listener {
 
         /**
-         * A request is answered.
+         * Called when a request is answered.
          *
-         * @param unflushed it was a change, it is acknowledged, and not known to be durable
+         * @param unflushed whether it was a successful change that may not be durable
          */
         void answered(boolean unflushed);
     }
@@ -35,9 +38,9 @@ final class PendingRequests {
     }
 
     /**
-     * A request that is to be answered once.
+     * Adds a request that is to be answered once.
      *
-     * @param change whose success does not mean that it is durable
+     * @param change whether it is a change that is not durable when it succeeds
      */
     <T> Request<T> add(Operation<T> operation, Reply<T> client, boolean change) {
         Request<T> request = new Request<>(operation, client, change);
@@ -49,7 +52,7 @@ final class PendingRequests {
         return oldest == null;
     }
 
-    /** The requests, the oldest first. */
+    /** Returns the requests, oldest first. */
     List<Request<?>> inOrder() {
         List<Request<?>> all = new ArrayList<>();
         for (Request<?> request = oldest; request != null; request = request.newer) {
@@ -58,7 +61,7 @@ final class PendingRequests {
         return all;
     }
 
-    /** Answers to what was asked before are discarded from now on. */
+    /** Prepares all requests for a resend. Replies to the earlier attempts are discarded. */
     void renew() {
         List<Request<?>> before = inOrder();
         oldest = null;
@@ -68,7 +71,7 @@ final class PendingRequests {
         }
     }
 
-    /** No request will be answered: whoever counts on an answer gets a failure. */
+    /** Fails all requests. */
     void abandon() {
         for (Request<?> request : inOrder()) {
             request.abandon();
@@ -100,7 +103,7 @@ final class PendingRequests {
         }
     }
 
-    /** One request, as asked on one way. */
+    /** One attempt of a request, on one route. */
     final class Request<T> implements Reply<T> {
 
         private final Operation<T> operation;

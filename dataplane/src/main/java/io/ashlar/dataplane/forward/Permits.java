@@ -4,18 +4,18 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Lets requests onto one link while there is room for them, in the order in which they came. What
- * waits here is bounded by the windows of the front end's connections. On one loop.
+ * The flow control window of one link. It admits requests in arrival order while they fit. The
+ * queue is bounded by the windows of the front end's connections. Not thread-safe.
  */
 final class Permits {
 
-    /** A request that wants to be sent. */
+    /** A request that waits to be sent. */
     interface Request {
 
-        /** What it takes of the window of bytes. */
+        /** The bytes that it takes of the window. */
         int bytes();
 
-        /** It is to be sent now; false if it is wanted no longer, and the permits with it. */
+        /** Sends the request. Returns false if it is obsolete and takes no permits. */
         boolean admitted();
     }
 
@@ -26,9 +26,9 @@ final class Permits {
     private int bytes;
 
     /**
-     * A closed window.
+     * Creates a window with nothing in flight.
      *
-     * @param maxBytes at least what the largest request takes
+     * @param maxBytes at least the size of the largest request
      */
     Permits(int maxRequests, int maxBytes) {
         this.maxRequests = maxRequests;
@@ -40,7 +40,7 @@ final class Permits {
         admit();
     }
 
-    /** A request is no longer under way. */
+    /** Returns the permits of a request that is no longer in flight. */
     void release(Request request) {
         requests--;
         bytes -= request.bytes();

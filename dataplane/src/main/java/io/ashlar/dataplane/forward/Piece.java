@@ -6,7 +6,7 @@ import java.util.List;
 /** A part of a read or write that fits a frame, {@code at} bytes from the request's start. */
 record Piece(int at, int length) {
 
-    /** Cuts a request into pieces that share no block. */
+    /** Splits a request into pieces that share no block. */
     static List<Piece> split(long offset, int length) {
         List<Piece> pieces = new ArrayList<>(1 + length / Limits.PIECE_BYTES + 1);
         int at = 0;

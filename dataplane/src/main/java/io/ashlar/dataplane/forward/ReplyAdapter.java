@@ -8,7 +8,7 @@ import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.List;
 
-/** Turns the holder's reply to one request into the client's; false if it does not fit. */
+/** Converts the lease holder's reply into the client's. Returns false for an unexpected reply. */
 @FunctionalInterface
 interface ReplyAdapter {
 
@@ -23,7 +23,7 @@ interface ReplyAdapter {
                     }
                     case ForwardReply.Failed(long _, ErrorCode code, String message) ->
                             failed(to, code, message);
-                    default -> false; // of the many replies these two fit
+                    default -> false; // no other reply is valid here
                 };
     }
 
@@ -37,7 +37,7 @@ interface ReplyAdapter {
                     }
                     case ForwardReply.Failed(long _, ErrorCode code, String message) ->
                             failed(to, code, message);
-                    default -> false; // of the many replies these two fit
+                    default -> false; // no other reply is valid here
                 };
     }
 
@@ -50,7 +50,7 @@ interface ReplyAdapter {
                     }
                     case ForwardReply.Failed(long _, ErrorCode code, String message) ->
                             failed(to, code, message);
-                    default -> false; // of the many replies these two fit
+                    default -> false; // no other reply is valid here
                 };
     }
 

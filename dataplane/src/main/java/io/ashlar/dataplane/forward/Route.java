@@ -5,16 +5,16 @@ import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.AttachedVolume;
 
 /**
- * A route to a volume's coordinator, good for one epoch at most: here, or in one session with the
- * server that holds the lease.
+ * A route to a volume's coordinator, valid for at most one epoch. It is either local or goes
+ * through one session with the lease holder.
  *
- * @param volume serves until it is lost; what it has not answered then gets no answer
- * @param server where the coordinator is
- * @param epoch under which it serves
- * @param losses how often an extent of the volume has gone on after a power cut of every in-sync
- *     mirror, see {@code ForwardReply.Opened}
- * @param untold whether a client that has not been here before may have to be told of that
- * @param admission who may use the volume in this epoch
+ * @param volume serves requests until it is lost; those that are unanswered then get no reply
+ * @param server the server that runs the coordinator
+ * @param epoch the coordinator's epoch
+ * @param losses the number of lossy activations of the volume's extents; see {@code
+ *     ForwardReply.Opened}
+ * @param untold whether a new client must be told of a loss
+ * @param admission the clients that may use the volume in this epoch
  */
 public record Route(
         AttachedVolume volume,
@@ -24,7 +24,7 @@ public record Route(
         boolean untold,
         Admission admission) {
 
-    /** To a volume that everybody may use. */
+    /** Creates a route to a volume without publications. */
     public Route(AttachedVolume volume, ServerId server, long epoch, long losses, boolean untold) {
         this(volume, server, epoch, losses, untold, Admission.OPEN);
     }

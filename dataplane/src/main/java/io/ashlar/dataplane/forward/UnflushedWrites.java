@@ -1,29 +1,29 @@
 package io.ashlar.dataplane.forward;
 
 /**
- * What has been acknowledged to the clients of one volume at this server and is not flushed yet:
- * what a power cut of every mirror may take from them (P5). A flush on any connection covers what
- * was acknowledged on all of them before. On the volume's loop.
+ * Counts the writes that this server has acknowledged to a volume's clients and that are not
+ * flushed yet. A power failure of all mirrors can lose them (P5). A flush on any connection covers
+ * the earlier writes of all connections. Runs on the volume's loop.
  */
 public final class UnflushedWrites {
 
     private long acknowledged;
     private long flushed;
 
-    /** Nothing acknowledged. */
+    /** Creates a counter without writes. */
     public UnflushedWrites() {}
 
-    /** A change was acknowledged that is not known to be durable. */
+    /** Counts an acknowledged change that may not be durable. */
     void acknowledge() {
         acknowledged++;
     }
 
-    /** What a flush that begins now covers. */
+    /** Returns a mark for the writes that a flush starting now covers. */
     long mark() {
         return acknowledged;
     }
 
-    /** A flush is done, or it has failed in a way that tells of the loss. */
+    /** Marks writes as settled, because their flush has completed or has reported their loss. */
     void settle(long mark) {
         flushed = Math.max(flushed, mark);
     }

@@ -1,13 +1,14 @@
 /**
- * Any server serves any volume: client I/O that came to a server without the volume's lease goes on
- * to the one that has it, over the link between the two (protocol.md, "Forwarding").
+ * Lets any server serve any volume. A server without the volume's lease forwards client I/O to the
+ * lease holder (protocol.md, "Forwarding").
  *
- * <p>A <em>session</em> is what one forwarding process has open at the holder of one volume. It
- * belongs to one link and one epoch and ends with either. Sessions of a process are numbered; the
- * next is opened only when nothing of the earlier ones can take effect any more, so a request that
- * is sent again in a newer session never overtakes its older self (H17). The forwarding side is
- * {@link io.ashlar.dataplane.forward.Forwarder}, the holder's {@link
- * io.ashlar.dataplane.forward.HostedSessions}; both live on the volume's shard.
+ * <p>A session connects one forwarding process to the lease holder of one volume. It belongs to one
+ * link and one epoch, and ends with either. A process numbers its sessions, and the next one opens
+ * only when no request of the earlier ones can take effect any more. So the first copy of a resent
+ * request never lands after the second (H17).
+ *
+ * <p>{@link io.ashlar.dataplane.forward.Forwarder} is the forwarding side, and {@link
+ * io.ashlar.dataplane.forward.HostedSessions} the lease holder's. Both run on the volume's shard.
  */
 @NullMarked
 package io.ashlar.dataplane.forward;

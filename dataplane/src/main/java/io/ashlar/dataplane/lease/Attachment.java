@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/** A client's open volume, served by the coordinator on this server. */
+/** A client's attachment to a volume whose coordinator runs on this server. */
 final class Attachment implements AttachedVolume {
 
     private final LeaseContext context;
@@ -43,7 +43,7 @@ final class Attachment implements AttachedVolume {
         this.limit = limit;
     }
 
-    /** Something is asked for: whoever asks too fast has to rest after it. */
+    /** Charges a request to the rate limit, and throttles the client if the limit is exceeded. */
     private void charge(long size) {
         if (limit.isPresent() && onRest.isPresent()) {
             long delay = limit.get().charge(size, context.now());
@@ -138,7 +138,9 @@ final class Attachment implements AttachedVolume {
         }
     }
 
-    /** From now on until it is lost nothing is executed: whoever asks will ask again elsewhere. */
+    /**
+     * Ignores all further requests. They are resent to the successor once this attachment is lost.
+     */
     void hold() {
         held = true;
     }

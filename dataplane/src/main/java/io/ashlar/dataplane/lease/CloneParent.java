@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a clone is served with beside its own mirrors: its origin, and the copy that lets it stand
- * alone once the origin is to go. On the volume's loop.
+ * Holds a clone's origin snapshot, and runs the copy that flattens the clone when that is due. Runs
+ * on the volume's loop.
  */
 final class CloneParent implements AutoCloseable {
 
@@ -22,19 +22,19 @@ final class CloneParent implements AutoCloseable {
         return origin;
     }
 
-    /** Whether there is something to do that nobody has to ask for. */
+    /** Whether the origin still has to be located or copied. */
     boolean busy() {
         return !over && (!origin.found() || origin.toCopy());
     }
 
-    /** Learns whether it is to copy, unless it does. */
+    /** Checks whether the origin must be copied, unless that is already known. */
     void refresh() {
         if (!over && !origin.toCopy()) {
             origin.look();
         }
     }
 
-    /** Copies, if it is to; {@code begin} makes the copy. */
+    /** Advances the copy if one is due. {@code begin} creates it on first use. */
     void tick(Supplier<OriginCopy> begin) {
         if (over || !origin.toCopy()) {
             return;
@@ -45,7 +45,7 @@ final class CloneParent implements AutoCloseable {
         copy.tick();
     }
 
-    /** The volume has all of its own. */
+    /** Closes the origin, because the clone is flattened or the epoch has ended. */
     @Override
     public void close() {
         over = true;

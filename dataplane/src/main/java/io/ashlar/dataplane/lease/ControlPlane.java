@@ -9,42 +9,40 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** What a shard asks of the metadata group. Thread-safe; answers come on any thread. */
+/** A shard's interface to the metadata group. Thread-safe; answers arrive on any thread. */
 public interface ControlPlane {
 
-    /** Sends the command again and again until it is answered. */
+    /** Submits a command, retrying until it is answered. */
     void submit(Command command, Consumer<Answer> answer);
 
     /**
-     * Tells how far a snapshot of several volumes is, and answers with {@code Done} as soon as all
-     * of them are as far; else with why they never will be.
+     * Reports a volume's stage in a group snapshot. The answer is {@code Done} as soon as all
+     * volumes have reached that stage, or else the reason why the group was aborted.
      */
     void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer);
 
     /**
-     * Proposes a change of an in-sync set, batched with those of other extents; repeated
-     * identically until it is answered. A change that is proposed again meanwhile may be answered
-     * only once.
+     * Proposes a change of an in-sync set, batched with those of other extents. The identical
+     * proposal is retried until it is answered. A change that is proposed again meanwhile may be
+     * answered only once.
      */
     void propose(
             Command.MemberChange change,
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer);
 
-    /**
-     * Has a completed flush recorded within seconds, batched with others. No caller waits for it.
-     */
+    /** Records a completed flush in the background, within seconds and batched with others. */
     default void flushed(ExtentFlush flush) {}
 
     /**
-     * Asks once for the lease of a volume for this process; {@code HELD} if another server that is
-     * alive, or has not been gone for long enough, has it. A process that has the lease is granted
-     * the same epoch again.
+     * Requests a volume's lease for this process, once. Fails with {@code HELD} if another server
+     * holds it whose metadata session has not expired. A process that already holds the lease is
+     * granted the same epoch again.
      */
     void acquire(VolumeId volume, Consumer<Answer> answer);
 
     /**
-     * The rows of a volume as they are now: none if there is no such volume. Empty if that cannot
-     * be learnt now.
+     * Reads a volume's current rows. The outer optional is empty if the metadata group is
+     * unavailable, and the inner one if the volume does not exist.
      */
     void read(VolumeId volume, Consumer<Optional<Optional<VolumeView>>> view);
 }

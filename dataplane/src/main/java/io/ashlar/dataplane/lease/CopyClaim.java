@@ -2,7 +2,9 @@ package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.coordinator.CopyBudget;
 
-/** One epoch's part of what its server may copy. On the volume's loop. */
+/**
+ * One epoch's part of its server's copy bandwidth ({@link CopyShare}). Runs on the volume's loop.
+ */
 final class CopyClaim {
 
     private final CopyShare share;
@@ -23,7 +25,7 @@ final class CopyClaim {
         return budget;
     }
 
-    /** Takes its part, or gives it back. */
+    /** Claims or returns the volume's part of the bandwidth, and updates its budget. */
     void renew(boolean needed, long now) {
         if (needed != copying) {
             copying = needed;

@@ -4,9 +4,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much this server may copy to mirrors that are not in sync: its share of the cluster's budget,
- * divided among the volumes that copy now, and never more than one volume may. Thread-safe; read
- * and counted at the volumes' ticks, not at every copy.
+ * This server's bandwidth for resyncs and clone copies. Its share of the cluster's budget is
+ * divided among the volumes that are copying, up to the limit per volume. Thread-safe; it is read
+ * and updated on the volumes' ticks, not for every copy.
  */
 public final class CopyShare {
 
@@ -18,30 +18,30 @@ public final class CopyShare {
     private final AtomicInteger resyncs = new AtomicInteger();
 
     /**
-     * Without a limit but the volumes' own.
+     * Creates a share that has no server limit yet.
      *
-     * @param perVolume bytes a second that one volume may copy
+     * @param perVolume the bytes per second that one volume may copy
      */
     public CopyShare(long perVolume) {
         this.perVolume = perVolume;
     }
 
-    /** This server's share in bytes a second; 0 for no limit. */
+    /** Sets this server's share in bytes per second; 0 for no limit. */
     public void share(long bytesPerSecond) {
         share.set(bytesPerSecond);
     }
 
-    /** A volume begins to copy, or has done so. */
+    /** Counts a volume that starts or stops copying. */
     void copying(boolean begins) {
         copying.addAndGet(begins ? 1 : -1);
     }
 
-    /** A volume has so many more resyncs than when it said so last; how many there are in all. */
+    /** Adds to the number of running resyncs, and returns the new total. */
     int resyncs(int more) {
         return resyncs.addAndGet(more);
     }
 
-    /** What one volume may copy now. */
+    /** The bytes per second that one volume may copy now. */
     long forOneVolume() {
         long all = share.get();
         return all == 0

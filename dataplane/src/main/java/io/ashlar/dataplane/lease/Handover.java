@@ -6,18 +6,19 @@ import io.ashlar.dataplane.volume.Reply;
 import java.time.Duration;
 
 /**
- * Another server takes a volume over from a coordinator that serves on. Clients wait from 3 to 4.
+ * Hands a volume over to another server while its coordinator keeps serving. Clients stall only
+ * between steps 3 and 4.
  *
  * <ol>
- *   <li>The lease is released.
+ *   <li>This server releases the lease.
  *   <li>The successor acquires it, connects to the mirrors and fences each.
- *   <li>The first fence ends the epoch here, and with it what the mirrors have promised.
- *   <li>When the successor serves, the attachments are lost, so that their clients find it.
+ *   <li>The first fence ends the epoch here, and the coordinator returns its read leases.
+ *   <li>When the successor serves, the local attachments are ended, and their clients fail over.
  * </ol>
  */
 final class Handover {
 
-    /** For a successor that has ended an epoch to serve before the clients look for themselves. */
+    /** How long to wait for the successor after the epoch has ended, before clients fail over. */
     private static final Duration SUCCESSOR_TIMEOUT = Duration.ofMillis(1500);
 
     private final LeaseContext context;
@@ -26,7 +27,7 @@ final class Handover {
     private final Runnable onFinish;
     private boolean finished;
 
-    /** {@code onFinish} runs once, before the clients look for the volume. */
+    /** Prepares a handover. {@code onFinish} runs once, before the clients fail over. */
     Handover(LeaseContext context, ServedEpoch epoch, ServerId successor, Runnable onFinish) {
         this.context = context;
         this.epoch = epoch;
@@ -43,13 +44,13 @@ final class Handover {
     }
 
     private void contactSuccessor() {
-        if (!finished) { // else somebody else was first
+        if (!finished) { // else another server has taken over
             Reply<Route> reply = Reply.of(this::opened, (_, _) -> finish());
             context.forwarder().open(epoch.volume(), epoch.name(), successor, reply);
         }
     }
 
-    /** With the session open, clients find it; without clients it is left again. */
+    /** Clients fail over to the open session. If there are none, detaching closes it. */
     private void opened(Route route) {
         finish();
         route.volume().detach();
@@ -60,12 +61,12 @@ final class Handover {
         context.after(SUCCESSOR_TIMEOUT, this::finish);
     }
 
-    /** The successor serves, or does not take the volume: either way the clients look for it. */
+    /** Makes the clients fail over, whether or not the successor has taken the volume. */
     private void finish() {
         if (!finished) {
             finished = true;
             onFinish.run();
-            epoch.stepDown("handed over"); // unless the successor's fence has ended it
+            epoch.stepDown("handed over"); // unless a fence has ended it
             epoch.loseAttachments();
         }
     }

@@ -2,7 +2,9 @@ package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.message.Timing;
 
-/** How long a coordinator has reached no mirror, though others may. */
+/**
+ * Measures how long a coordinator has reached none of its mirrors, although other servers might.
+ */
 final class IsolationTimer {
 
     private static final int TERMS = 5;
@@ -10,17 +12,17 @@ final class IsolationTimer {
     private boolean isolated;
     private long since;
 
-    /** In nanoseconds: longer than the link to a server takes that has just come back. */
+    /** The timeout in nanoseconds. It exceeds the time to reconnect to a restarted server. */
     static long timeout(Timing timing) {
         return TERMS * timing.term();
     }
 
-    /** A mirror can be reached: whoever asks next begins anew. */
+    /** Resets the timer because a mirror is reachable again. */
     void reset() {
         isolated = false;
     }
 
-    /** Whether it has been so for too long; to be told now and then how it is. */
+    /** Updates the state, and returns whether the isolation has exceeded the timeout. */
     boolean lasts(boolean still, Timing timing, long now) {
         if (still && !isolated) {
             since = now;

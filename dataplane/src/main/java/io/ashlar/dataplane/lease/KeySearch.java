@@ -14,9 +14,8 @@ import java.util.Queue;
 import java.util.Set;
 
 /**
- * Seeks a server that serves an encrypted volume, where this one does not have its key: the holder
- * of the lease, then each that has a mirror and may take it over. One after the other, and once. On
- * the shard's loop.
+ * Finds a server that can serve an encrypted volume whose key this server lacks. It tries the lease
+ * holder and then each server with a mirror, once each and in turn. Runs on the shard's loop.
  */
 final class KeySearch {
 
@@ -27,7 +26,7 @@ final class KeySearch {
     private ErrorCode code = ErrorCode.LOCKED;
     private String message;
 
-    /** {@code message} says what is missing here; it is the answer if it is missing everywhere. */
+    /** Prepares a search. {@code message} is the error to report if no server has the key. */
     KeySearch(LeaseContext context, VolumeHost host, String message, Reply<Route> reply) {
         this.context = context;
         this.host = host;

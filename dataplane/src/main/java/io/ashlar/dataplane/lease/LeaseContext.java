@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What all volumes of one loop share. Answers of the metadata group come as tasks of that loop,
- * never within the call that asks.
+ * The services that all volumes of one loop share. Answers from the metadata group arrive as tasks
+ * on that loop, never within the requesting call.
  *
- * @param receivers who takes the answers of each mirror that is coordinated here
+ * @param receivers the handler for the replies of each mirror that is coordinated here
  */
 record LeaseContext(
         Local local,
@@ -43,7 +43,7 @@ record LeaseContext(
         Future<?> _ = port.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Takes an answer on any thread, and brings it to the loop unless that has ended. */
+    /** Wraps a callback so that it runs on the loop. It is dropped if the loop has shut down. */
     <T> Consumer<T> onLoop(Consumer<T> then) {
         return answer -> {
             try {
@@ -56,12 +56,12 @@ record LeaseContext(
         };
     }
 
-    /** Gives the lease of an epoch back. */
+    /** Releases the lease of an epoch. */
     void release(VolumeId volume, long epoch) {
         control.submit(releaseOf(volume, epoch), _ -> {});
     }
 
-    /** The same; {@code then} runs when the metadata group has heard. */
+    /** Releases the lease, and runs {@code then} when the metadata group has answered. */
     void release(VolumeId volume, long epoch, Runnable then) {
         control.submit(releaseOf(volume, epoch), onLoop(_ -> then.run()));
     }
@@ -70,7 +70,7 @@ record LeaseContext(
         return new Command.ReleaseLease(volume, new Holder(local.server(), local.nonce()), epoch);
     }
 
-    /** The rows of a volume; empty if it is gone, or if the metadata group does not answer. */
+    /** Reads a volume's rows; empty if it does not exist or the metadata group does not answer. */
     void read(VolumeId volume, Consumer<Optional<VolumeView>> then) {
         control.read(volume, onLoop(answer -> then.accept(answer.flatMap(view -> view))));
     }

@@ -7,16 +7,16 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.model.Origin;
 import io.netty.channel.EventLoop;
 
-/** What the leases of one loop need of the world, beside the metadata group. On that loop. */
+/** The event loop, clock and network that {@link Leases} uses. Called on that loop. */
 public interface LeasePort extends Forwarder.Wire {
 
-    /** Runs tasks and timers. */
+    /** Returns the loop that runs tasks and timers. */
     EventLoop loop();
 
     /** The monotonic clock, in nanoseconds. */
     long now();
 
-    /** What the loop knows of other servers and of its own pauses; by default nothing. */
+    /** Returns the loop's record of other servers and of its own pauses. The default is empty. */
     default Liveness liveness() {
         return new Liveness();
     }
@@ -24,12 +24,14 @@ public interface LeasePort extends Forwarder.Wire {
     /** Whether the link to another server is up. */
     boolean up(ServerId server);
 
-    /** Whether the server knows of snapshots and keys; true while there is no link to it. */
+    /**
+     * Whether the server's version supports snapshots and keys; true while there is no link to it.
+     */
     boolean keepsSnapshots(ServerId server);
 
-    /** Sends to a mirror on any server, in order; dropped if the link is down. */
+    /** Sends to a mirror on any server, in order. The message is dropped if the link is down. */
     void send(ServerId server, ToMirror message);
 
-    /** Opens what a clone inherits. */
+    /** Opens a clone's origin snapshot for reading. */
     OriginSource open(Origin origin);
 }

@@ -4,30 +4,28 @@ import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.metadata.api.Command;
 
-/**
- * Sees what becomes of each epoch and decides nothing: a server's log, the simulator's checkers.
- */
+/** Observes the epochs of a server, for its log or for the simulator's checkers. */
 public interface LeaseWatcher {
 
-    /** The takeover begins; nothing was sent yet. */
+    /** The takeover is starting. No message has been sent yet. */
     void began(ServedEpoch epoch);
 
     /** The coordinator has stepped down. */
     void ended(ServedEpoch epoch, String why);
 
-    /** The coordinator reports something. */
+    /** The coordinator reported an event. */
     void noted(ServedEpoch epoch, Note note);
 
-    /** A step of the usual course, in words. */
+    /** A routine step happened, described as text for the log. */
     void happened(ServedEpoch epoch, String what);
 
-    /** A snapshot is not taken. */
+    /** A snapshot was aborted. */
     void gaveUp(ServedEpoch epoch, Command.GiveUpSnapshot snapshot);
 
-    /** An invariant is broken; the epoch ends next. */
+    /** An invariant was violated. The epoch ends next. */
     void broke(ServedEpoch epoch, Throwable cause);
 
-    /** A client attaches; it gets what this returns, so that its requests can be watched. */
+    /** A client is attaching. It gets the returned volume, which may wrap the given one. */
     default AttachedVolume attached(ServedEpoch epoch, AttachedVolume volume) {
         return volume;
     }

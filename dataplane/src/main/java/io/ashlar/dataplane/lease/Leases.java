@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The volumes of one loop, served here or through the server that has their lease. On that loop.
+ * Manages the volumes of one event loop. Each is either coordinated here or forwarded to its lease
+ * holder. All calls run on that loop.
  */
 public final class Leases {
 
@@ -28,7 +29,7 @@ public final class Leases {
     private final LeaseWatcher watcher;
     private final Map<VolumeId, VolumeHost> hosts = new LinkedHashMap<>();
 
-    /** Without volumes. */
+    /** Creates an instance without volumes. */
     public Leases(Local local, LeasePort port, ControlPlane control, LeaseWatcher watcher) {
         this.watcher = watcher;
         this.context =
@@ -41,29 +42,29 @@ public final class Leases {
                         new HashMap<>());
     }
 
-    /** What is forwarded from here. */
+    /** Returns the sessions through which this server forwards to others. */
     public Forwarder forwarder() {
         return context.forwarder();
     }
 
-    /** What other servers forward to here. */
+    /** Returns the sessions through which other servers forward to this one. */
     public HostedSessions hostedSessions() {
         return context.hostedSessions();
     }
 
-    /** The host of a volume, made if there is none yet. */
+    /** Returns the host of a volume, creating it if needed. */
     public VolumeHost host(VolumeId volume) {
         return hosts.computeIfAbsent(volume, id -> new VolumeHost(id, context, watcher));
     }
 
-    /** The same, which goes by the name in these rows from now on. */
+    /** Returns the host of a volume, and updates its name from these rows. */
     public VolumeHost host(VolumeView view) {
         VolumeHost host = host(view.volume().id());
         host.named(view.volume().name());
         return host;
     }
 
-    /** The epochs that are coordinated here now; each needs its ticks. */
+    /** Returns the epochs that are coordinated here. The caller must tick each of them. */
     public List<ServedEpoch> epochs() {
         List<ServedEpoch> epochs = new ArrayList<>();
         for (VolumeHost host : hosts.values()) {
@@ -72,7 +73,7 @@ public final class Leases {
         return epochs;
     }
 
-    /** The volumes coordinated here whose mirrors are about to come or go, or are missing. */
+    /** Returns the volumes coordinated here whose rows should be polled for changes. */
     public List<VolumeId> unsettled() {
         return epochs().stream()
                 .filter(epoch -> epoch.coordinator().unsettled())
@@ -80,21 +81,21 @@ public final class Leases {
                 .toList();
     }
 
-    /** Whether {@link #attach} would need nothing of the metadata group (P9). */
+    /** Whether {@link #attach} can succeed without the metadata group (P9). */
     public boolean reaches(VolumeId volume) {
         VolumeHost host = hosts.get(volume);
         return (host != null && host.serving()) || forwarder().reaches(volume);
     }
 
-    /** Finds routes for a client that names this publication of the volume, or 0 for none. */
+    /** Returns a route finder for a client that names this publication, or 0 for none. */
     public FailoverVolume.Guide guide(VolumeHost host, long publication) {
         return (lost, reply) -> new RouteSearch(context, host, publication, reply).begin(lost);
     }
 
     /**
-     * Opens a volume for a client of this server, wherever it is served.
+     * Opens a volume for a client of this server, wherever it is coordinated.
      *
-     * @param publication that the client names; 0 for none
+     * @param publication the publication that the client names; 0 for none
      */
     public void attach(VolumeView view, long publication, Reply<AttachedVolume> reply) {
         VolumeHost host = host(view);
@@ -108,7 +109,7 @@ public final class Leases {
         guide.find(Optional.empty(), Reply.then(found, reply));
     }
 
-    /** The client begins when nothing older of it can land on what it writes. */
+    /** Replies once none of the client's older requests can overwrite its new writes. */
     private static void arrive(FailoverVolume volume, Reply<AttachedVolume> reply) {
         volume.arrive(
                 Reply.of(
@@ -119,7 +120,7 @@ public final class Leases {
                         }));
     }
 
-    /** A mirror has answered a coordinator. */
+    /** Passes a mirror's reply to its coordinator. */
     public void received(FromMirror message) {
         Consumer<FromMirror> receiver = context.receivers().get(message.mirror());
         if (receiver != null) {
@@ -137,7 +138,7 @@ public final class Leases {
 
         @Override
         public void attach(VolumeId volume, Reply<Route> reply) {
-            // One that was never seen here is taken over like any other: a handover comes this way.
+            // An unknown volume is taken over like any other. This is how a handover arrives.
             host(volume).attach(reply);
         }
 

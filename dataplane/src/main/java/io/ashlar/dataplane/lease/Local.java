@@ -8,14 +8,14 @@ import io.ashlar.dataplane.message.Timing;
 import io.ashlar.metadata.model.VolumeRow;
 
 /**
- * What every part of a server knows of itself.
+ * The identity and settings of the local server process.
  *
- * @param cluster to which it belongs
+ * @param cluster its cluster
  * @param server its name
- * @param nonce of this process
- * @param timing the protocol's times
- * @param copies how much it may copy to mirrors that are not in sync
- * @param keys that unwrap those of encrypted volumes
+ * @param nonce distinguishes this process from other processes of the same server
+ * @param timing the protocol's timeouts
+ * @param copies its bandwidth for resyncs
+ * @param keys the master keys that unwrap the keys of encrypted volumes
  */
 public record Local(
         ClusterId cluster,
@@ -26,7 +26,7 @@ public record Local(
         MasterKeys keys) {
 
     /**
-     * What stands between a volume's clients and its mirrors, for one thread.
+     * Returns the cipher for a volume's blocks, for use on one thread.
      *
      * @throws io.ashlar.common.error.StorageException {@code LOCKED} if its key cannot be unwrapped
      */

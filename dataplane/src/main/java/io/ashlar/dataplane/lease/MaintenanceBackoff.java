@@ -3,9 +3,9 @@ package io.ashlar.dataplane.lease;
 import java.time.Duration;
 
 /**
- * When a volume without clients may be taken over again for the sake of its mirrors. As long as
- * that brings nothing, because a mirror's server cannot be reached from here though the metadata
- * group hears it, the pauses double. Times in nanoseconds of any monotonic clock.
+ * Backoff for taking over a volume that has no clients, only to resync or repair its mirrors. The
+ * delay doubles while takeovers make no progress, for example because a mirror's server is alive
+ * but unreachable from here. Times are nanoseconds of a monotonic clock.
  */
 final class MaintenanceBackoff {
 
@@ -15,13 +15,13 @@ final class MaintenanceBackoff {
     private long pause;
     private long since;
 
-    /** An epoch has ended; {@code useful} if a mirror got anything under it. */
+    /** Records the end of an epoch. {@code useful} says whether it made progress. */
     void ended(boolean useful, long now) {
         pause = useful ? 0 : Math.clamp(2 * pause, FIRST, LONGEST);
         since = now;
     }
 
-    /** Whether it may be tried now. */
+    /** Whether the backoff has ended. */
     boolean over(long now) {
         return now - since >= pause;
     }

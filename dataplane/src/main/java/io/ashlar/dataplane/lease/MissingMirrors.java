@@ -20,7 +20,7 @@ final class MissingMirrors {
 
     private MissingMirrors() {}
 
-    /** By the tables; empty if every extent has an in-sync mirror on a server that is alive. */
+    /** Uses the metadata. Empty if every extent has an in-sync mirror on a live server. */
     static Optional<String> of(VolumeView view) {
         return lost(
                 inSync(view.extents(), view.locations()),
@@ -30,7 +30,7 @@ final class MissingMirrors {
                 });
     }
 
-    /** What the takeover of these extents waits for, by the coordinator's links. */
+    /** Describes what the takeover of these extents waits for, based on the coordinator's links. */
     static String ofTakeover(
             List<ExtentRow> extents,
             Map<MirrorId, LocationRow> locations,

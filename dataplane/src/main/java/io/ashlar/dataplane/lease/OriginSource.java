@@ -2,19 +2,21 @@ package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.coordinator.BlockSource;
 
-/** The snapshot from which a clone inherits, open for one epoch. On the clone's loop. */
+/** A clone's origin snapshot, open for one epoch. Runs on the clone's loop. */
 public interface OriginSource extends BlockSource, AutoCloseable {
 
-    /** Asks again what has become of it. */
+    /** Reads the origin's state from the metadata again. */
     void look();
 
-    /** Whether it is known where it is. */
+    /** Whether the origin's mirrors have been located. */
     boolean found();
 
-    /** Whether the clone should copy it: it is to go, or too many stand behind it. */
+    /**
+     * Whether the clone should copy it, because it is being deleted or the clone chain is too long.
+     */
     boolean toCopy();
 
-    /** Reads that wait get no answer. */
+    /** Closes the origin. Pending reads get no reply. */
     @Override
     void close();
 }

@@ -3,16 +3,16 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.metadata.model.VolumeLimits;
 
 /**
- * For how long a client of a volume has to rest after a request, so that all of them together stay
- * within its limits. What was asked for is never held up: a rest means that no more is read from
- * the client. Deterministic; for one thread.
+ * Computes how long a client must pause after a request so that all clients together stay within
+ * the volume's limits. Requests are never delayed once received; instead, the server stops reading
+ * from the client. Deterministic, and not thread-safe.
  */
 final class RateLimit {
 
-    /** What comes a little late, or unevenly, is not lost. */
+    /** The least burst allowance, so that jitter does not reduce throughput. */
     private static final long SLACK_NANOS = 100_000_000;
 
-    /** One that is longer counts as several: so it crosses from server to server. */
+    /** A longer request counts as several, as it does when it is forwarded. */
     private static final long REQUEST_BYTES = 1 << 20;
 
     private static final long NANOS = 1_000_000_000;
@@ -20,7 +20,7 @@ final class RateLimit {
     private final VolumeLimits limits;
     private final long saved;
 
-    /** When all that was asked for is paid for. */
+    /** The time at which the limit has caught up with all requests so far. */
     private long requestsPaidAt;
 
     private long bytesPaidAt;
@@ -28,7 +28,7 @@ final class RateLimit {
     private long throttledUntil;
     private long throttledNanos;
 
-    /** Nothing was asked for yet; time in nanoseconds of any monotonic clock. */
+    /** Creates a limit without credit. Times are nanoseconds of a monotonic clock. */
     RateLimit(VolumeLimits limits, long now) {
         this.limits = limits;
         this.saved = Math.max(SLACK_NANOS, limits.burst().toNanos());
@@ -40,8 +40,8 @@ final class RateLimit {
     /**
      * Charges a request.
      *
-     * @param bytes that it reads or writes
-     * @return after how many nanoseconds it is paid for; not above 0: it is already
+     * @param bytes the bytes that it reads or writes
+     * @return the nanoseconds to pause; 0 or less if no pause is needed
      */
     long charge(long bytes, long now) {
         requestsPaidAt =
@@ -59,12 +59,12 @@ final class RateLimit {
         return delay;
     }
 
-    /** For how many nanoseconds more was asked for than is allowed. */
+    /** The total time for which clients have been throttled. */
     long throttledNanos() {
         return throttledNanos;
     }
 
-    /** Whoever asks for little saves for later, but not for ever. */
+    /** Unused allowance accumulates, up to the burst limit. */
     private long paid(long before, long more, long perSecond, long now) {
         if (perSecond == 0) {
             return now;

@@ -11,15 +11,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A client's route to a volume, sought until a deadline: here, if this server serves it or can have
- * the lease; else through the server that has it; and again, because a holder that is gone keeps
- * its lease until its session with the metadata group has expired. On the shard's loop.
+ * Finds a client's route to a volume. The route is local if this server holds or can acquire the
+ * lease, and goes through the lease holder otherwise. The search retries, because a dead server
+ * keeps its lease until its metadata session expires. Runs on the shard's loop.
  *
- * <p>Guarantees an answer by the deadline, whoever else does not answer.
+ * <p>It always replies within the timeout, even if no other server answers.
  */
 final class RouteSearch {
 
-    /** A holder that died is replaced within its session, and the takeover after it is short. */
+    /** Long enough for a dead lease holder's session to expire and for the takeover after it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -36,10 +36,10 @@ final class RouteSearch {
     /** The last request to the local host. */
     private Optional<Reply<Route>> attaching = Optional.empty();
 
-    /** The servers that the volume lacks, as the tables were read last. */
+    /** The unavailable servers that the volume needs, as of the last metadata read. */
     private Optional<String> missing = Optional.empty();
 
-    /** Of a client that names this publication of the volume, or 0 for none. */
+    /** Prepares a search for a client that names this publication, or 0 for none. */
     RouteSearch(LeaseContext context, VolumeHost host, long publication, Reply<Route> reply) {
         this.context = context;
         this.host = host;
@@ -48,9 +48,9 @@ final class RouteSearch {
     }
 
     /**
-     * Begins.
+     * Starts the search.
      *
-     * @param lost the route that the client had
+     * @param lost the client's previous route
      */
     void begin(Optional<Route> lost) {
         context.after(TIMEOUT, this::giveUp);
@@ -58,7 +58,7 @@ final class RouteSearch {
             context.forwarder().open(host.id(), orElse((why, text) -> here()));
             return;
         }
-        // Perhaps only the link broke: the metadata group need not be there to find that out (P9).
+        // Perhaps only the link broke. Reconnecting works without the metadata group (P9).
         lost.map(Route::server).filter(this::linkBroke).ifPresent(this::rejoin);
         here();
     }
@@ -87,7 +87,7 @@ final class RouteSearch {
         }
     }
 
-    /** Whoever has the key may serve the volume; if nobody has, that is the answer. */
+    /** Looks for a server that has the key, and fails if there is none. */
     private void withKey(String locked) {
         new KeySearch(
                         context,
@@ -103,7 +103,7 @@ final class RouteSearch {
                 .begin();
     }
 
-    /** Knocks there, and does not wait for it: a holder that is gone answers nothing. */
+    /** Contacts the lease holder, and retries in parallel because a dead one never answers. */
     private void atHolder(String held) {
         if (!contactingHolder) {
             contactingHolder = true;
@@ -118,7 +118,7 @@ final class RouteSearch {
                 found.flatMap(view -> view.volume().lease().holder())
                         .filter(holder -> !context.isSelf(holder.server()));
         if (answered || other.isEmpty()) {
-            contactingHolder = false; // let go in between
+            contactingHolder = false; // the lease was released meanwhile
             return;
         }
         context.forwarder()
@@ -159,7 +159,7 @@ final class RouteSearch {
         }
     }
 
-    /** The list of the epoch does not have the client. The tables know whether that is behind. */
+    /** The epoch does not admit the client. Checks whether its publication list is outdated. */
     private void notAdmitted(FailureHandler onFailure) {
         context.read(host.id(), view -> checkPublication(view, onFailure));
     }
@@ -176,7 +176,7 @@ final class RouteSearch {
         onFailure.failed(ErrorCode.CONFLICT, text);
     }
 
-    /** What to do when a route is closed. */
+    /** Handles a route that could not be opened. */
     private interface FailureHandler {
         void failed(ErrorCode code, String message);
     }
@@ -186,7 +186,7 @@ final class RouteSearch {
             @Override
             public void done(Route route) {
                 if (answered) {
-                    route.volume().detach(); // another was found first, or it is too late
+                    route.volume().detach(); // another route won, or the search timed out
                 } else if (!route.admission().admits(publication)) {
                     route.volume().detach();
                     notAdmitted(onFailure);

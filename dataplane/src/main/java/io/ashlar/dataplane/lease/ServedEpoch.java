@@ -35,34 +35,34 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One epoch in which this server coordinates a volume: connects the coordinator with mirrors,
- * clients and the metadata group, and ends it when nobody needs it. On the volume's loop.
+ * One epoch in which this server coordinates a volume. It connects the coordinator to mirrors,
+ * clients and the metadata group, and ends the epoch when it is idle. Runs on the volume's loop.
  *
- * <p>Guarantees that no answer reaches the coordinator after it has stepped down.
+ * <p>No reply reaches the coordinator after it has stepped down.
  */
 public final class ServedEpoch {
 
-    /** Who has the lease for it. */
+    /** The component that holds the lease for this epoch. */
     interface Owner {
 
-        /** Of the volume, as last heard. */
+        /** The volume's last known name. */
         String name();
 
-        /** Clients can attach. */
+        /** Called when clients can attach. */
         void serves();
 
-        /** The coordinator has stepped down; its clients have not been told. */
+        /** Called when the coordinator has stepped down, before its clients are told. */
         void ended(ServedEpoch epoch);
     }
 
-    /** An idle coordinator keeps its lease this long, for the client that comes right back. */
+    /** An idle coordinator keeps its lease this long, in case a client reconnects. */
     private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final LeaseContext context;
     private final LeaseWatcher watcher;
     private final Owner owner;
 
-    /** As granted: size, policy and publications hold for the whole epoch. */
+    /** The row as granted. Size, policy and publications are fixed for the whole epoch. */
     private final VolumeRow row;
 
     private final VolumeCoordinator coordinator;
@@ -73,25 +73,25 @@ public final class ServedEpoch {
     private final IsolationTimer isolation = new IsolationTimer();
     private final Set<Attachment> attachments = new LinkedHashSet<>();
 
-    /** Every mirror whose answers come here. */
+    /** The mirrors whose replies are routed to this epoch. */
     private final Set<MirrorId> mirrors = new HashSet<>();
 
-    /** Where they are. */
+    /** The location of each mirror. */
     private final Map<MirrorId, LocationRow> locations = new HashMap<>();
 
-    /** Whether the takeover was completed; it stays so after the end. */
+    /** Whether the takeover has completed. It stays set after the epoch ends. */
     private boolean served;
 
     /** Whether the coordinator has stepped down. */
     private boolean over;
 
-    /** Whether a mirror was mended or brought back. */
+    /** Whether a resync or a repair has made progress. */
     private boolean repaired;
 
     /** Whether the report that the origin is copied is in flight. */
     private boolean reportingCopy;
 
-    /** When it last had a client or work of its own. */
+    /** When it last had a client or background work. */
     private long neededAt;
 
     ServedEpoch(
@@ -125,22 +125,22 @@ public final class ServedEpoch {
         neededAt = now;
     }
 
-    /** Which volume. */
+    /** Returns the volume's id. */
     public VolumeId volume() {
         return row.id();
     }
 
-    /** Of the volume. */
+    /** Returns the volume's name. */
     public String name() {
         return owner.name();
     }
 
-    /** Which epoch. */
+    /** Returns the epoch number. */
     public long number() {
         return coordinator.epoch();
     }
 
-    /** For displays and checkers. */
+    /** Returns the coordinator, for status output and checkers. */
     public VolumeCoordinator coordinator() {
         return coordinator;
     }
@@ -150,13 +150,13 @@ public final class ServedEpoch {
         return served && !over;
     }
 
-    /** How the volume stands, with this redundancy. */
+    /** Returns a metrics sample of the volume with this redundancy. */
     public VolumeReading reading(Redundancy redundancy) {
         return VolumeReading.of(
                 serving(), number(), redundancy, limit.map(RateLimit::throttledNanos).orElse(0L));
     }
 
-    /** Whether a mirror got anything under it, or none needed anything. */
+    /** Whether a resync or a repair made progress in this epoch, or none was needed. */
     boolean useful() {
         return repaired
                 || (served && extents().allMatch(e -> e.inSync().size() == e.mirrors().size()));
@@ -168,7 +168,7 @@ public final class ServedEpoch {
 
     // ---- clients ----
 
-    /** Opens the volume; only while it is {@link #serving}. */
+    /** Attaches a client. Call it only while {@link #serving} is true. */
     Route attach() {
         Attachment attachment = new Attachment(context, row, bytes, limit, this::detached);
         attachments.add(attachment);
@@ -225,19 +225,19 @@ public final class ServedEpoch {
     void linked(ServerId server, boolean up) {
         if (coordinator.servers().contains(server)) {
             if (up) {
-                isolation.reset(); // while all is well nobody asks how it is
+                isolation.reset(); // the timer is not polled while all is healthy
             }
             link(server, up);
         }
     }
 
     private void link(ServerId server, boolean up) {
-        // An older version loses the key that is to lie beside a mirror: it is as good as gone.
+        // An older server would lose the key stored with a mirror, so treat its link as down.
         boolean able = row.policy().key().isEmpty() || context.port().keepsSnapshots(server);
         guarded(() -> coordinator.link(server, up && able));
     }
 
-    /** What the takeover waits for; empty if it is complete. */
+    /** Describes what the takeover waits for; empty if it is complete. */
     Optional<String> awaited() {
         List<ExtentRow> waiting =
                 coordinator.status().stream()
@@ -253,12 +253,12 @@ public final class ServedEpoch {
                                 server -> context.isSelf(server) || context.port().up(server)));
     }
 
-    /** Whether no mirror has been reached for too long, though others may reach one. */
+    /** Whether no mirror has been reachable for too long, although other servers may reach one. */
     boolean staysIsolated(VolumeView view) {
         return isolation.lasts(coordinator.cutOff(view), context.local().timing(), context.now());
     }
 
-    // ---- plans and time ----
+    // ---- metadata changes and timers ----
 
     void replanned(VolumeView view) {
         if (view.volume().origin().isPresent()) {
@@ -267,7 +267,7 @@ public final class ServedEpoch {
             guarded(this::standAlone);
         }
         if (view.volume().lease().epoch() == number() && view.volume().outgrown()) {
-            // An epoch has one size, one list of who may use the volume (H31), and one policy.
+            // An epoch has one size, one publication list (H31) and one policy.
             stepDown("the volume's size, policy or publications have changed");
         }
         Set<ServerId> known = new HashSet<>(coordinator.servers());
@@ -277,12 +277,12 @@ public final class ServedEpoch {
         }
     }
 
-    /** Time has passed; to be called every 25 ms or so. */
+    /** Handles timeouts and background work. Call it about every 25 ms. */
     public void tick() {
         guarded(this::doTick);
     }
 
-    /** Whether it only waits for its clients: a tick every half second is enough then. */
+    /** Whether it is only waiting for client requests, so that ticks may be infrequent. */
     public boolean quiescent() {
         return !attachments.isEmpty() && coordinator.quiescent() && !copying();
     }
@@ -293,7 +293,7 @@ public final class ServedEpoch {
         if (serving()) {
             cloneParent.ifPresent(from -> from.tick(this::copyOfOrigin));
         }
-        // A takeover may take longer than an idle lease is kept: what it is for begins after it.
+        // A takeover may outlast the idle timeout, so the timeout starts only after it.
         if (!served || !attachments.isEmpty() || copying() || coordinator.takingSnapshots()) {
             neededAt = context.now();
         } else if (context.now() - neededAt > LINGER_NANOS) {
@@ -301,7 +301,7 @@ public final class ServedEpoch {
         }
     }
 
-    /** Whether it copies to its mirrors what nobody asked for. */
+    /** Whether a resync or a copy of the origin is in progress. */
     private boolean copying() {
         return coordinator.resyncing() || cloneParent.filter(CloneParent::busy).isPresent();
     }
@@ -311,7 +311,7 @@ public final class ServedEpoch {
                 bytes, row.sizeBytes(), copies.budget(), context::now, this::originCopied);
     }
 
-    /** All that the volume inherited is on its own mirrors: the origin is told to go. */
+    /** Reports that all inherited data is on the clone's own mirrors, which releases the origin. */
     private void originCopied() {
         if (reportingCopy) {
             return;
@@ -340,9 +340,7 @@ public final class ServedEpoch {
         coordinator.resign(why);
     }
 
-    /**
-     * A broken invariant fences the volume: this epoch answers nothing more, the next may go on.
-     */
+    /** Runs a step, and ends the epoch if it violates an invariant. A later epoch may continue. */
     private void guarded(Runnable step) {
         if (over) {
             return;

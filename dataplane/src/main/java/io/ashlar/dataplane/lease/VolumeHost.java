@@ -15,11 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One volume on this server: acquires its lease when a client attaches or a mirror is to be brought
- * back, and gives it back when its epoch has ended. On the volume's loop.
+ * Manages one volume's lease on this server. It acquires the lease when a client attaches or a
+ * mirror needs a resync, and releases it when the epoch ends. Runs on the volume's loop.
  *
- * <p>Guarantees that an epoch is used by one coordinator object only, for the life of the process
- * (H13).
+ * <p>Within a process, each epoch is used by only one coordinator instance (H13).
  */
 public final class VolumeHost {
 
@@ -29,31 +28,31 @@ public final class VolumeHost {
     private final UnflushedWrites unflushedWrites = new UnflushedWrites();
     private final MaintenanceBackoff maintenanceBackoff = new MaintenanceBackoff();
 
-    /** Clients that wait for a grant, a takeover or the end of a handover. */
+    /** Clients that wait for a lease grant, a takeover or the end of a handover. */
     private final List<Reply<Route>> waiting = new ArrayList<>();
 
-    /** For messages; the id until rows of the volume were seen. */
+    /** The name for messages; the id until the volume's rows have been read. */
     private String name;
 
-    /** Whether the lease is wanted for the mirrors' sake only. */
+    /** Whether the lease is wanted only to maintain mirrors, not for clients. */
     private boolean maintenanceOnly;
 
-    /** Whether it is there for clones only. */
+    /** Whether the volume was deleted and is kept only for its clones. */
     private boolean deleted;
 
-    /** Whether the metadata group is being asked for the lease; never during an epoch. */
+    /** Whether a lease request is in flight. Never true during an epoch. */
     private boolean acquiring;
 
     /** The highest epoch that was granted to this process. */
     private long usedEpoch;
 
-    /** The lease is not asked for before then, because no mirror was reached from here. */
+    /** The lease is not requested before this time, because no mirror was reachable from here. */
     private long yieldUntil;
 
-    /** From the grant until the coordinator steps down. */
+    /** Present from the grant until the coordinator steps down. */
     private Optional<ServedEpoch> epoch = Optional.empty();
 
-    /** Of the last epoch, which it may outlive. No other begins meanwhile. */
+    /** The handover of the last epoch, which it may outlive. No new epoch starts during it. */
     private Optional<Handover> handover = Optional.empty();
 
     VolumeHost(VolumeId id, LeaseContext context, LeaseWatcher watcher) {
@@ -64,7 +63,7 @@ public final class VolumeHost {
         this.yieldUntil = context.now();
     }
 
-    /** What this server's clients of the volume have been acknowledged and not flushed. */
+    /** Returns the unflushed writes of this server's clients of the volume. */
     public UnflushedWrites unflushedWrites() {
         return unflushedWrites;
     }
@@ -91,8 +90,8 @@ public final class VolumeHost {
     }
 
     /**
-     * Opens the volume for a client, taking it over if its lease can be had at once; else fails
-     * with {@code HELD}.
+     * Opens the volume for a client, taking it over if the lease is free. Fails with {@code HELD}
+     * otherwise.
      */
     public void attach(Reply<Route> reply) {
         maintenanceOnly = false;
@@ -112,13 +111,13 @@ public final class VolumeHost {
     }
 
     /**
-     * Coordinates the volume if nobody does, so that its mirrors come back; less and less often if
-     * that brings nothing. Clients that wait for the volume are not concerned.
+     * Takes over a volume that has no coordinator, so that its mirrors are resynced or repaired.
+     * Attempts without progress back off. The backoff does not apply to clients.
      */
     public void care() {
         if (epoch.isPresent()) {
-            // The tables know of no coordinator: this one may have been replaced, and never fenced
-            // (H32).
+            // The metadata shows no coordinator, so this one may have been replaced without being
+            // fenced (H32).
             context.control()
                     .read(
                             id,
@@ -154,7 +153,7 @@ public final class VolumeHost {
 
     private void answered(Answer answer) {
         if (answer instanceof Answer.LeaseGranted granted && granted.epoch() <= usedEpoch) {
-            // The release of the epoch that was used up has not arrived: say it again.
+            // The release of the used epoch has not arrived. Send it again.
             context.release(id, granted.epoch(), this::askForLease);
             return;
         }
@@ -182,9 +181,9 @@ public final class VolumeHost {
         deleted = view.volume().deleted();
         BlockCipher cipher;
         try {
-            // Of one that is there for clones only, blocks are copied as they are.
+            // The blocks of a deleted volume are only copied, so it needs no key.
             cipher = deleted ? BlockCipher.NONE : context.local().cipher(view.volume());
-        } catch (StorageException e) { // the master key was taken away a moment ago
+        } catch (StorageException e) { // the master key was just removed
             context.release(id, granted);
             fail(e.code(), String.valueOf(e.getMessage()));
             return;
@@ -195,31 +194,31 @@ public final class VolumeHost {
     }
 
     /**
-     * The volume's rows as they are now: its mirrors may be planned elsewhere, or its lease may
-     * have been ended by an override.
+     * Applies the volume's current rows. Mirrors may have been moved, or an override may have ended
+     * the lease.
      */
     public void replanned(VolumeView view) {
         if (epoch.isEmpty()) {
-            // The lease may be this server's without its knowing: a grant's answer can be lost.
+            // This server may hold the lease without knowing it, if the grant's answer was lost.
             acquire();
             return;
         }
         ServedEpoch current = epoch.get();
         if (current.staysIsolated(view)) {
-            // This server would hold the lease for as long as it is alive, and serve nobody.
+            // Otherwise this server would keep the lease while it lives, and serve no client.
             yieldUntil = context.now() + IsolationTimer.timeout(context.local().timing());
             current.stepDown("none of its mirrors can be reached from this server");
             return;
         }
         deleted = view.volume().deleted();
         if (deleted) {
-            takeWaiting().forEach(this::attach); // which refuses them
+            takeWaiting().forEach(this::attach); // which rejects them
             current.loseAttachments();
         }
         current.replanned(view);
     }
 
-    /** Somebody knows more of the volume than its coordinator, if that is here. */
+    /** Applies rows that may be newer than the local coordinator's, if there is one. */
     void behind(VolumeView view) {
         if (epoch.isPresent()) {
             replanned(view);
@@ -227,8 +226,8 @@ public final class VolumeHost {
     }
 
     /**
-     * Hands the volume to another server, if it is still served here under this epoch. Without a
-     * link to the successor nothing happens: the order is given again.
+     * Hands the volume to another server, if it is still served here under this epoch. Does nothing
+     * without a link to the successor; the metadata group repeats the order.
      */
     public void handOver(long ending, ServerId to) {
         boolean here = serving() && ending == usedEpoch && handover.isEmpty();
@@ -254,7 +253,7 @@ public final class VolumeHost {
 
         @Override
         public void serves() {
-            // Each anew: the first client's requests may end the epoch.
+            // Attach each separately: the first client's requests may end the epoch.
             takeWaiting().forEach(VolumeHost.this::attach);
         }
 

@@ -4,7 +4,7 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.common.metrics.Meaning;
 import io.ashlar.dataplane.coordinator.Redundancy;
 
-/** What the server that coordinates a volume shows of it. */
+/** A metrics sample of a volume, taken by the server that coordinates it. */
 public record VolumeReading(
         @Meaning("Whether clients are served; not during a takeover.") boolean serving,
         @Meaning("The lease's epoch; each takeover has the next.") long epoch,

@@ -1,10 +1,10 @@
 /**
- * The life of a lease: a server acquires it, serves an epoch under it, hands it over or gives it
- * up. Clients find their route to whichever server has it.
+ * The life cycle of a volume's lease. A server acquires it, serves an epoch under it, and hands it
+ * over or releases it. This package also finds a client's route to the lease holder.
  *
- * <p>Everything runs on one loop, and has no clock, thread, socket or log of its own. These come
- * through {@link io.ashlar.dataplane.lease.LeasePort}, so a shard and the simulator run the same
- * code. {@link io.ashlar.dataplane.lease.Leases} is the entrance.
+ * <p>Everything runs on one event loop, with no clock, thread, socket or log of its own. {@link
+ * io.ashlar.dataplane.lease.LeasePort} supplies those, so a shard and the simulator run the same
+ * code. {@link io.ashlar.dataplane.lease.Leases} is the entry point.
  */
 @NullMarked
 package io.ashlar.dataplane.lease;

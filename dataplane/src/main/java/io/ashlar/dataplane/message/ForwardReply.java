@@ -5,39 +5,39 @@ import io.ashlar.dataplane.volume.Admission;
 import io.ashlar.dataplane.volume.Allocation;
 import java.util.List;
 
-/** What the holder of a volume answers to a server that forwards to it. */
+/** A message from a volume's lease holder to a server that forwards client I/O to it. */
 public sealed interface ForwardReply {
 
     /**
-     * The session has begun.
+     * The session is open.
      *
-     * @param sizeBytes of the volume
-     * @param losses how often an extent of it has gone on after a power cut of every in-sync mirror
-     *     (P5): a forwarder that has seen another number has lost what was not flushed
-     * @param untold whether clients that held such writes may still have to be told: those that the
-     *     forwarder has not seen before, too
-     * @param admission who may use the volume for as long as the session lasts; the forwarder sees
-     *     to it
+     * @param sizeBytes the size of the volume
+     * @param losses the number of lossy activations of the volume's extents (P5). If it has grown
+     *     since a forwarding server last saw it, unflushed writes may have been lost
+     * @param untold whether a loss may not have been reported to all clients yet. If so, it must
+     *     also be reported to clients that are new to the forwarding server
+     * @param admission the clients that may use the volume during this session; the forwarding
+     *     server enforces it
      */
     record Opened(long sizeBytes, long losses, boolean untold, Admission admission)
             implements ForwardReply {
 
-        /** Of a volume that everybody may use. */
+        /** Creates the reply for a volume without publications. */
         public Opened(long sizeBytes, long losses, boolean untold) {
             this(sizeBytes, losses, untold, Admission.OPEN);
         }
     }
 
-    /** No session: this server does not serve the volume now. */
+    /** The session was not opened, because this server cannot serve the volume now. */
     record Refused(ErrorCode code, String message) implements ForwardReply {}
 
-    /** To {@code Read}. */
+    /** The reply to {@code Read}. */
     record Data(long id, RaggedBytes bytes) implements ForwardReply {}
 
-    /** To {@code Write}, {@code Zero}, {@code Trim} and {@code Flush}. */
+    /** The reply to {@code Write}, {@code Zero}, {@code Trim}, {@code Flush} and {@code Arrive}. */
     record Done(long id) implements ForwardReply {}
 
-    /** To {@code Survey}: runs from the start of the range, perhaps not to its end. */
+    /** The reply to {@code Survey}. The runs begin at the start of the range and may end early. */
     record Allocations(long id, List<Allocation> runs) implements ForwardReply {
 
         /** Copies the list. */
@@ -46,20 +46,18 @@ public sealed interface ForwardReply {
         }
     }
 
-    /** The request failed; the session goes on. */
+    /** The request failed. The session stays open. */
     record Failed(long id, ErrorCode code, String message) implements ForwardReply {}
 
     /**
-     * A client has come to the volume that may have been the forwarder's until now: {@code Counted}
-     * is awaited.
+     * Asks the forwarding server to check which of its clients have disconnected, because one of
+     * them may just have attached elsewhere. It must reply with {@code Counted}.
      */
     record RollCall() implements ForwardReply {}
 
-    /**
-     * The volume is at its limit: its clients have to rest for so long before they ask for more.
-     */
+    /** The volume has reached its rate limit: read no client requests for this long. */
     record Rest(long nanos) implements ForwardReply {}
 
-    /** The session is over: requests without a reply get none, their outcome is unknown. */
+    /** The session has ended. Unanswered requests get no reply, and their outcome is unknown. */
     record Lost(String reason) implements ForwardReply {}
 }

@@ -1,45 +1,49 @@
 package io.ashlar.dataplane.message;
 
 /**
- * What a server asks of the holder of a volume for its own clients. Every request but {@code Open}
- * must belong to the session that the last {@code Open} began. Offsets and lengths are bytes.
+ * A request that a server sends to a volume's lease holder on behalf of its own clients. Every
+ * request except {@code Open} must belong to the session that the last {@code Open} began. Offsets
+ * and lengths are in bytes.
  */
 public sealed interface ForwardRequest {
 
     /**
-     * Begins a session; all earlier ones of this process for the volume are over. It is answered
-     * when nothing of theirs can take effect any more.
+     * Opens a session and ends this process's earlier sessions for the volume. It is answered once
+     * no request of those sessions can take effect any more.
      */
     record Open() implements ForwardRequest {}
 
-    /** The session is over. */
+    /** Closes the session. */
     record Leave() implements ForwardRequest {}
 
-    /** A client has come; {@code Done} when what it had asked for elsewhere is settled. */
+    /**
+     * A client has attached. It is answered with {@code Done} once the requests that the client
+     * sent to other servers can no longer overtake new ones.
+     */
     record Arrive(long id) implements ForwardRequest {}
 
     /**
-     * To {@code RollCall}: of clients that have left by now nothing more will come than what was
-     * sent before this.
+     * The reply to {@code RollCall}. No request of a client that has disconnected by now will
+     * follow this message.
      */
     record Counted() implements ForwardRequest {}
 
-    /** Read at most 1 MiB. */
+    /** Reads at most 1 MiB. */
     record Read(long id, long offset, int length) implements ForwardRequest {}
 
-    /** Write at most 1 MiB. */
+    /** Writes at most 1 MiB. */
     record Write(long id, RaggedBytes bytes, boolean fua) implements ForwardRequest {}
 
-    /** Zero a range. */
+    /** Zeros a range. */
     record Zero(long id, long offset, long length, boolean mayTrim, boolean fua)
             implements ForwardRequest {}
 
-    /** Give the space of a range back. */
+    /** Deallocates a range. */
     record Trim(long id, long offset, long length, boolean fua) implements ForwardRequest {}
 
-    /** Make every acknowledged write durable. */
+    /** Makes every acknowledged write durable. */
     record Flush(long id) implements ForwardRequest {}
 
-    /** Which parts of a range hold data. */
+    /** Queries the block status of a range: which parts hold data. */
     record Survey(long id, long offset, long length) implements ForwardRequest {}
 }

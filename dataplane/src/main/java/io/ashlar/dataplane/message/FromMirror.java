@@ -3,12 +3,12 @@ package io.ashlar.dataplane.message;
 import io.ashlar.common.id.MirrorId;
 
 /**
- * A reply with its address.
+ * A mirror's reply, with the session that it belongs to.
  *
- * @param mirror from whom
- * @param epoch of the session that it belongs to
- * @param conn of the session that it belongs to
- * @param reply what
+ * @param mirror the sender
+ * @param epoch the session's epoch
+ * @param conn the session number
+ * @param reply the content
  */
 public record FromMirror(MirrorId mirror, long epoch, long conn, MirrorReply reply)
         implements FromPeer {}

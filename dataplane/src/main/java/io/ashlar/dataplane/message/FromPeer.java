@@ -1,4 +1,4 @@
 package io.ashlar.dataplane.message;
 
-/** What the accepting side of a link says. */
+/** A message from the server that accepted a link to the server that opened it. */
 public sealed interface FromPeer permits FromMirror, FromHolder {}

@@ -9,61 +9,61 @@ import io.ashlar.dataplane.journal.PageImage;
 import io.ashlar.dataplane.journal.Position;
 import java.util.List;
 
-/** What a mirror tells its coordinator. */
+/** A message from a mirror to its coordinator, or to a snapshot reader. */
 public sealed interface MirrorReply {
 
     /**
-     * The session has begun.
+     * The reply to {@code Fence}: the session is open.
      *
-     * @param last position of the newest change
-     * @param suspect whether unflushed data may be lost
-     * @param stale blocks of an unfinished resync
-     * @param floor highest seq that the mirror knows to be on every required mirror
-     * @param roomBytes of blocks that its device has room for now
+     * @param last the position of the newest change
+     * @param suspect whether the mirror may have lost unflushed data
+     * @param stale the blocks that an unfinished resync has yet to copy
+     * @param floor the highest seq that the mirror knows to be committed
+     * @param roomBytes the free space of its device
      */
     record Fenced(Position last, boolean suspect, BlockSet stale, long floor, long roomBytes)
             implements MirrorReply {}
 
     /**
-     * A higher epoch was accepted, or is pending, or the same is another holder's: whoever hears
-     * this is no longer the coordinator.
+     * The mirror has accepted or is about to accept a higher epoch, or it accepted this epoch from
+     * another lease holder. The recipient must step down.
      */
     record Refused(long accepted) implements MirrorReply {}
 
-    /** To {@code Ask}; with the device's room as it is now. */
+    /** The reply to {@code Ask}: grants a read lease and reports the device's free space. */
     record Promised(long id, long roomBytes) implements MirrorReply {}
 
-    /** Every change up to {@code through} is appended; with the device's room behind them. */
+    /** Every change up to {@code through} is appended. Also reports the remaining free space. */
     record Written(long through, long roomBytes) implements MirrorReply {}
 
-    /** To {@code Flush}. */
+    /** The reply to {@code Flush}. */
     record Flushed(long id) implements MirrorReply {}
 
-    /** To {@code Read}. */
+    /** The reply to {@code Read} and {@code ReadAsOf}. */
     record Blocks(long id, Payload payload) implements MirrorReply {}
 
     /**
-     * To {@code Read} or {@code ReadImage}: these blocks fail verification here. With the id {@link
-     * #UNASKED} to no request: a scrub found them.
+     * These blocks fail their checksum on this mirror. It answers {@code Read} or {@code
+     * ReadImage}, or, with the id {@link #UNASKED}, reports the result of a scrub.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Corrupt(long id, long[] bad, long[] seqs) implements MirrorReply {
 
-        /** No request has it. */
+        /** The id of an unsolicited report. No request uses it. */
         public static final long UNASKED = 0;
     }
 
-    /** To {@code Survey}. */
+    /** The reply to a block status query: one {@code PageImage} kind per block. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Kinds(long id, byte[] kinds) implements MirrorReply {}
 
-    /** To {@code ListChanged}. */
+    /** The reply to {@code ListChanged}. */
     record Changed(long id, BlockSet blocks) implements MirrorReply {}
 
     /**
-     * To {@code ListCuts}.
+     * The reply to {@code ListCuts}: the mirror's snapshot points.
      *
-     * @param nextBytes what another snapshot may take of the device's room
+     * @param nextBytes the space that one more snapshot may take on the device
      */
     record Cuts(long id, List<Cut> cuts, long nextBytes) implements MirrorReply {
 
@@ -73,24 +73,25 @@ public sealed interface MirrorReply {
         }
     }
 
-    /** To what is asked of snapshots: another mirror may have it. */
+    /** The mirror cannot serve a snapshot read. Another mirror may be able to. */
     record Absent(long id, ErrorCode code, String message) implements MirrorReply {}
 
-    /** To {@code ReadTail}. */
+    /** The reply to {@code ReadTail}. */
     record Tail(long id, List<JournalRecord.Write> records) implements MirrorReply {}
 
-    /** To {@code ReadImage}. */
+    /** The reply to {@code ReadImage}. */
     record Image(long id, PageImage image) implements MirrorReply {}
 
-    /** To {@code StartResync} and {@code CopyPage}: appended. */
+    /** The reply to {@code StartResync} and {@code CopyPage}: the record is appended. */
     record Copied(long id) implements MirrorReply {}
 
-    /** To {@code JoinReady}. */
+    /** The reply to {@code JoinReady}. */
     record Ready(long id) implements MirrorReply {}
 
     /**
-     * The session is over. {@code NOT_FOUND}: no such mirror here. {@code NO_SPACE}, {@code IO}:
-     * the device. {@code INVALID}: a gap or a request out of order.
+     * The session has ended. The code is {@code NOT_FOUND} if the mirror does not exist here,
+     * {@code NO_SPACE} or {@code IO} for a device error, and {@code INVALID} for a gap or a request
+     * out of order.
      */
     record Failed(ErrorCode code, String message) implements MirrorReply {}
 }

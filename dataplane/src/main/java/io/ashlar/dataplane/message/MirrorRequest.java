@@ -15,39 +15,43 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a coordinator asks of a mirror (protocol.md, "Mirror sessions"). Every request but {@code
- * Fence} must belong to the session that the last {@code Fence} began.
+ * A request to a mirror (protocol.md, "Mirror sessions"). Except for {@code Fence} and the snapshot
+ * reads, each must belong to the session that the last {@code Fence} began.
  */
 public sealed interface MirrorRequest {
 
-    /** Whether only a server can make sense of it that knows snapshots. */
+    /** Whether the receiving server must support snapshots to understand this request. */
     default boolean ofSnapshots() {
         return false;
     }
 
-    /** Whether a coordinator without work sends such, too. */
+    /** Whether an idle coordinator also sends this request. */
     default boolean routine() {
         return this instanceof Ask;
     }
 
     /**
-     * Begins a session: accept the epoch, or say why not.
+     * Opens a session: the mirror must accept the epoch or refuse it.
      *
-     * @param device where the mapping tables place the mirror; on another device it does not count
-     * @param label whose copy the mirror is
-     * @param mayCreate whether a mirror that is not there may be made: only when it cannot have
-     *     held acknowledged data as a member. For the same reason an existing mirror may lack what
-     *     a clone has copied, and keeps its lineage
+     * @param device the device on which the metadata places the mirror; a copy on another device is
+     *     ignored
+     * @param label identifies the cluster, volume and extent of the mirror
+     * @param mayCreate whether a missing mirror may be created. True only if the mirror cannot have
+     *     held acknowledged data as a member. Such a mirror may also lack blocks that a clone has
+     *     copied from its origin, so an existing one keeps its lineage
      */
     record Fence(DeviceId device, MirrorLabel label, boolean mayCreate) implements MirrorRequest {}
 
-    /** Asks for a promise not to accept a higher epoch; also the sign of life between the two. */
+    /**
+     * Requests a read lease, during which the mirror accepts no higher epoch. Also serves as the
+     * coordinator's heartbeat.
+     */
     record Ask(long id, long floor) implements MirrorRequest {}
 
-    /** Gives the promise back: a handover need not wait for it. */
+    /** Returns the read lease, so that the next coordinator need not wait for it to expire. */
     record Release() implements MirrorRequest {}
 
-    /** A change, in seq order; answered by {@code Written}. */
+    /** Appends a change. Changes are sent in seq order and answered by {@code Written}. */
     record Write(JournalRecord.Write record) implements MirrorRequest {
 
         @Override
@@ -56,31 +60,31 @@ public sealed interface MirrorRequest {
         }
     }
 
-    /** Make everything up to seq {@code through} durable. */
+    /** Makes every change up to seq {@code through} durable. */
     record Flush(long id, long through) implements MirrorRequest {}
 
-    /** The mirror is a member of the activated set; it is suspect no longer. */
+    /** Tells the mirror that it belongs to the activated in-sync set. Clears its suspect flag. */
     record Member(Roster roster) implements MirrorRequest {}
 
-    /** Read blocks. */
+    /** Reads blocks. */
     record Read(long id, BlockRange range) implements MirrorRequest {}
 
-    /** The kinds of blocks, for block status. */
+    /** Queries block status: whether each block is data, zeros or a hole. */
     record Survey(long id, BlockRange range) implements MirrorRequest {}
 
-    /** Which blocks changed after seq {@code after}. */
+    /** Lists the blocks that changed after seq {@code after}. */
     record ListChanged(long id, long after) implements MirrorRequest {}
 
-    /** Some changes again, for rolling others forward. */
+    /** Reads recent changes from the journal, so that other mirrors can be rolled forward. */
     record ReadTail(long id, long from, long to) implements MirrorRequest {}
 
-    /** Blocks as they are, for copying. */
+    /** Reads blocks of one page with their seqs, to be copied to another mirror. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record ReadImage(long id, int page, long[] mask) implements MirrorRequest {}
 
     /**
-     * Begin a resync: {@code last} becomes {@code start}, {@code stale} is to be copied, and the
-     * extent's snapshots are {@code cuts}, or those that the mirror has.
+     * Starts a resync. The mirror's position becomes {@code start}, and {@code stale} is recorded
+     * as still to be copied. {@code cuts} replaces the mirror's snapshot points if it is present.
      */
     record StartResync(long id, Position start, BlockSet stale, Optional<List<Cut>> cuts)
             implements MirrorRequest {
@@ -90,7 +94,7 @@ public sealed interface MirrorRequest {
             cuts = cuts.map(List::copyOf);
         }
 
-        /** With the snapshots that the mirror has. */
+        /** Creates a request that leaves the mirror's snapshot points unchanged. */
         public StartResync(long id, Position start, BlockSet stale) {
             this(id, start, stale, Optional.empty());
         }
@@ -101,7 +105,7 @@ public sealed interface MirrorRequest {
         }
     }
 
-    /** Which snapshots the mirror has. */
+    /** Lists the mirror's snapshot points. */
     record ListCuts(long id) implements MirrorRequest {
 
         @Override
@@ -111,8 +115,8 @@ public sealed interface MirrorRequest {
     }
 
     /**
-     * Read blocks as a snapshot has them. Belongs to no session: what it reads never changes, so
-     * whoever knows the snapshot may ask, and no coordinator is needed.
+     * Reads blocks of a snapshot. Snapshot data never changes, so this request belongs to no
+     * session and needs no coordinator.
      */
     record ReadAsOf(long id, Cut cut, BlockRange range) implements MirrorRequest {
 
@@ -122,7 +126,7 @@ public sealed interface MirrorRequest {
         }
     }
 
-    /** The kinds of blocks as a snapshot has them; as {@code ReadAsOf}. */
+    /** Queries the block status of a snapshot. Like {@code ReadAsOf}, it belongs to no session. */
     record SurveyAsOf(long id, Cut cut, BlockRange range) implements MirrorRequest {
 
         @Override
@@ -132,8 +136,8 @@ public sealed interface MirrorRequest {
     }
 
     /**
-     * The kinds of the blocks that changed after a seq, as a snapshot has them; the others are
-     * {@code ABSENT}. It belongs to no session either.
+     * Queries the status of a snapshot's blocks that changed after a seq. The other blocks are
+     * reported as {@code ABSENT}. It belongs to no session.
      */
     record ListSince(long id, Cut cut, long after, BlockRange range) implements MirrorRequest {
 
@@ -143,12 +147,15 @@ public sealed interface MirrorRequest {
         }
     }
 
-    /** Blocks from an in-sync mirror. */
+    /** Stores blocks that a resync has read from an in-sync mirror. */
     record CopyPage(long id, PageImage image) implements MirrorRequest {}
 
-    /** Everything is here: become durable up to seq {@code through} and unsuspect. */
+    /**
+     * Ends a resync: makes every change up to seq {@code through} durable, then clears the suspect
+     * flag.
+     */
     record JoinReady(long id, long through) implements MirrorRequest {}
 
-    /** A good copy of a bad block. */
+    /** Replaces a corrupt block with a good copy, unless the block has changed since. */
     record Repair(long block, long seq, Payload payload) implements MirrorRequest {}
 }

@@ -5,21 +5,21 @@ import io.ashlar.common.block.Payload;
 import java.util.Arrays;
 
 /**
- * Bytes at any place of a volume, cut at its blocks: whole blocks have their checksums with them
- * (P10), what is before the first and after the last is bare.
+ * A possibly unaligned byte range of a volume, split at block boundaries. The whole blocks carry
+ * their checksums (P10); the partial blocks at both ends have none.
  *
- * @param offset where in the volume, in bytes
- * @param head up to the first whole block, shorter than a block
+ * @param offset the byte offset in the volume
+ * @param head the bytes before the first whole block, shorter than a block
  * @param blocks the whole blocks
- * @param tail after the last whole block, shorter than a block
+ * @param tail the bytes after the last whole block, shorter than a block
  */
-@SuppressWarnings("ArrayRecordComponent") // compared by tests only, which look inside
+@SuppressWarnings("ArrayRecordComponent") // only tests compare it, by content
 public record RaggedBytes(long offset, byte[] head, Payload blocks, byte[] tail) {
 
     private static final byte[] NOTHING = new byte[0];
     private static final int WITHIN = Blocks.SIZE - 1;
 
-    /** Checks that the parts lie where blocks begin and end. */
+    /** Checks that the parts meet at block boundaries. */
     public RaggedBytes {
         boolean aligned = ((offset + head.length) & WITHIN) == 0;
         boolean headOnly = blocks.blocks() == 0 && tail.length == 0;
@@ -34,7 +34,7 @@ public record RaggedBytes(long offset, byte[] head, Payload blocks, byte[] tail)
         }
     }
 
-    /** Cuts bytes, at least 1, which are given away, and computes the checksums. */
+    /** Splits at least 1 byte and computes the checksums. Takes ownership of the array. */
     public static RaggedBytes of(long offset, byte[] bytes) {
         int within = (int) (offset & WITHIN);
         int head = within == 0 ? 0 : Math.min(bytes.length, Blocks.SIZE - within);
@@ -54,12 +54,12 @@ public record RaggedBytes(long offset, byte[] head, Payload blocks, byte[] tail)
         return from == 0 && to == bytes.length ? bytes : Arrays.copyOfRange(bytes, from, to);
     }
 
-    /** How many bytes. */
+    /** Returns the total number of bytes. */
     public int length() {
         return head.length + blocks.bytes().length + tail.length;
     }
 
-    /** All of them in one array, which may be the very one they were made of. */
+    /** Returns all bytes in one array, which may be the array that was passed to {@link #of}. */
     public byte[] joined() {
         if (head.length == 0 && tail.length == 0) {
             return blocks.bytes();
@@ -69,7 +69,7 @@ public record RaggedBytes(long offset, byte[] head, Payload blocks, byte[] tail)
         return all;
     }
 
-    /** Copies all of them. */
+    /** Copies all bytes into an array. */
     public void copyTo(byte[] target, int at) {
         int whole = blocks.bytes().length;
         System.arraycopy(head, 0, target, at, head.length);

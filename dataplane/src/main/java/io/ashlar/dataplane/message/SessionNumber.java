@@ -4,10 +4,12 @@ import io.ashlar.metadata.model.Holder;
 import java.util.Optional;
 
 /**
- * How a coordinator numbers its sessions with a mirror: growing in the lower half, with the lease's
- * holder in the upper one. No two holders ever have the same epoch, unless the metadata group lost
- * the last grants: a survivor that an operator had go on alone may give them away again, while who
- * had them first goes on, too. A mirror that restarts has forgotten who was first.
+ * Numbers a coordinator's sessions with a mirror. The lower 32 bits count up, and the upper bits
+ * identify the lease holder.
+ *
+ * <p>Two lease holders get the same epoch only if the metadata group has lost its last grants: a
+ * surviving metadata peer that an operator forced to continue alone may grant them again while the
+ * first holder still runs. The upper bits let a mirror tell the two apart, until it restarts.
  */
 public final class SessionNumber {
 
@@ -16,13 +18,13 @@ public final class SessionNumber {
 
     private SessionNumber() {}
 
-    /** The number before the first of a holder. */
+    /** Returns the number that precedes a lease holder's first session number. */
     public static long before(Optional<Holder> holder) {
         long nonce = holder.map(Holder::nonce).orElse(0L);
         return ((nonce ^ nonce >>> HOLDER_SHIFT) & HOLDER_MASK) << HOLDER_SHIFT;
     }
 
-    /** Whether two sessions of an epoch are of the same holder. */
+    /** Whether two sessions of one epoch belong to the same lease holder. */
     public static boolean sameHolder(long one, long other) {
         return one >>> HOLDER_SHIFT == other >>> HOLDER_SHIFT;
     }

@@ -3,27 +3,27 @@ package io.ashlar.dataplane.message;
 import java.time.Duration;
 
 /**
- * The protocol's times (protocol.md, "Times"), all in nanoseconds of a monotonic clock. None
- * matters for durability; {@code term} and the assumed drift matter for the freshness of reads.
+ * The protocol's timeouts, in nanoseconds of a monotonic clock (protocol.md, "Times"). Durability
+ * depends on none of them. The freshness of reads depends on {@code term} and on the assumed clock
+ * drift.
  *
- * @param term T: how long a promise lasts
+ * @param term T, the duration of a read lease
  * @param stallLimit how long an {@code Ask} may stay unanswered before reads avoid the mirror;
  *     below T/2
- * @param linkGrace how long a link may be down before a mirror whose server refuses connections
- *     counts as gone
- * @param slowLimit how long a write or flush may stay unanswered by a mirror that answers {@code
- *     Ask}
- * @param idleAfter how long after its last request an extent renews its promises
+ * @param linkGrace how long a link may be down before a server that refuses connections counts as
+ *     dead
+ * @param slowLimit how long a mirror that answers {@code Ask} may leave a write or flush unanswered
+ * @param idleAfter how long an extent keeps renewing its read leases after its last request
  */
 public record Timing(long term, long stallLimit, long linkGrace, long slowLimit, long idleAfter) {
 
-    /** The bound on the drift of two clocks' rates: rho = 1 / DRIFT. */
+    /** The assumed bound on the rate error of a clock: rho = 1 / DRIFT. */
     private static final long DRIFT = 100;
 
-    /** Nanoseconds that clients which held unflushed writes are given to come back after a loss. */
+    /** How long clients have to reconnect and be told of lost unflushed writes, in nanoseconds. */
     public static final long LOSS_GRACE = Duration.ofSeconds(60).toNanos();
 
-    /** What a cluster runs with unless told otherwise. */
+    /** The timeouts that a cluster uses by default. */
     public static final Timing DEFAULT =
             of(
                     Duration.ofMillis(1000),
@@ -31,7 +31,7 @@ public record Timing(long term, long stallLimit, long linkGrace, long slowLimit,
                     Duration.ofMillis(150),
                     Duration.ofSeconds(5));
 
-    /** From durations; an extent is idle after two terms. */
+    /** Creates timeouts from durations. An extent becomes idle after two terms. */
     public static Timing of(
             Duration term, Duration stallLimit, Duration linkGrace, Duration slowLimit) {
         return new Timing(
@@ -42,27 +42,29 @@ public record Timing(long term, long stallLimit, long linkGrace, long slowLimit,
                 2 * term.toNanos());
     }
 
-    /** How often a coordinator renews a promise: T/4. */
+    /** Returns the renewal interval of a read lease: T/4. */
     public long askEvery() {
         return term / 4;
     }
 
-    /** How long a server may send nothing at all before it counts as frozen or cut off: 1.25 T. */
+    /**
+     * Returns how long a server may send nothing before it counts as frozen or partitioned: 1.25 T.
+     */
     public long silenceLimit() {
         return term + term / 4;
     }
 
-    /** How often an idle volume asks the mirrors of one extent whether they are still its own. */
+    /** Returns the interval at which an idle volume polls the mirrors of one extent: 4 T. */
     public long probeEvery() {
         return 4 * term;
     }
 
-    /** How long a mirror keeps a promise of {@code granted}: T(1 + rho). */
+    /** Returns how long a mirror honours a read lease of term {@code granted}: T(1 + rho). */
     public static long kept(long granted) {
         return granted + granted / DRIFT;
     }
 
-    /** How long a coordinator relies on a promise, from when it asked: T(1 - 2 rho). */
+    /** Returns how long a coordinator relies on a read lease after requesting it: T(1 - 2 rho). */
     public long reliedOn() {
         return term - 2 * (term / DRIFT);
     }

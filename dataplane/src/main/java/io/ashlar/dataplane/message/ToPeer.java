@@ -1,4 +1,4 @@
 package io.ashlar.dataplane.message;
 
-/** What the connecting side of a link says. */
+/** A message from the server that opened a link to the server that accepted it. */
 public sealed interface ToPeer permits ToMirror, ToHolder {}

@@ -6,8 +6,8 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 
 /**
- * What the mirror knows of its journal: how far it was submitted, how far the device has answered,
- * and which blocks are stale. Submission runs ahead of the answers; only answered appends count.
+ * Tracks a mirror's journal in memory: the last submitted change, the last completed change, and
+ * the stale blocks. Only appends that the device has completed are reported to a coordinator.
  */
 final class JournalState {
 
@@ -17,7 +17,7 @@ final class JournalState {
     private final BlockSet stale;
     private long floor;
 
-    /** Whether there are snapshots, or have been: then a write does not bring all of a block. */
+    /** Whether there are or were snapshots. If so, a write does not make a stale block current. */
     private boolean hasSnapshots;
 
     JournalState(Position last, BlockSet stale, boolean hasSnapshots) {
@@ -27,7 +27,7 @@ final class JournalState {
         this.hasSnapshots = hasSnapshots;
     }
 
-    /** Whether there are snapshots, or have been. */
+    /** Whether the mirror has or had snapshots. */
     boolean hasSnapshots() {
         return hasSnapshots;
     }
@@ -37,7 +37,7 @@ final class JournalState {
         return submitted.seq() + 1;
     }
 
-    /** An append is handed to the device. */
+    /** Records that an append was submitted to the device. */
     void submit(JournalRecord record) {
         inFlight++;
         switch (record) {
@@ -50,7 +50,7 @@ final class JournalState {
         }
     }
 
-    /** The device has it. */
+    /** Records that the device has completed an append. */
     void appended(JournalRecord record) {
         switch (record) {
             case JournalRecord.Write write -> {
@@ -74,12 +74,12 @@ final class JournalState {
         answered();
     }
 
-    /** The device refused it, and with it every later write that was under way. */
+    /** Records that the device rejected an append. It also rejects all later writes in flight. */
     void refused() {
         answered();
     }
 
-    /** Refusals may overtake successes: only when all are answered it is known where the end is. */
+    /** Failures may overtake successes, so the end is known only when no append is in flight. */
     private void answered() {
         inFlight--;
         if (inFlight == 0) {
@@ -87,12 +87,12 @@ final class JournalState {
         }
     }
 
-    /** Whether the device has answered everything. */
+    /** Whether no append is in flight. */
     boolean drained() {
         return inFlight == 0;
     }
 
-    /** Position of the newest answered change. */
+    /** The position of the newest completed change. */
     Position last() {
         return appended;
     }

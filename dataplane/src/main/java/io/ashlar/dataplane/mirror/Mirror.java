@@ -27,12 +27,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One mirror: admits coordinators' sessions in the order of their epochs and applies their changes
- * without gaps (protocol.md, "Mirror sessions").
+ * The state machine of one mirror. It admits coordinator sessions in epoch order and applies their
+ * changes without gaps (protocol.md, "Mirror sessions"). It owns the mirror's persistent state and
+ * its session, and runs on one thread.
  *
- * <p>Owns the mirror's standing and session; runs on one thread. Guarantees that nothing of a
- * session takes effect after a later one was admitted: a session is admitted only when every append
- * of the one before has been answered by the device and the epoch is durable.
+ * <p>No request of a session takes effect after a later session was admitted: admission waits until
+ * all earlier appends have completed and the new epoch is durable.
  */
 public final class Mirror {
 
@@ -43,7 +43,7 @@ public final class Mirror {
     private final RequestHandler requests;
     private final ReadLease readLease;
 
-    /** As the device has it; null while the device does not hold the mirror. */
+    /** The label stored on the device; null if the mirror does not exist there. */
     private @Nullable MirrorLabel label;
 
     private Standing standing;
@@ -71,7 +71,7 @@ public final class Mirror {
         this.requests = new RequestHandler(this, journal, port);
     }
 
-    /** A mirror that recovery found on a device. */
+    /** Creates the state machine for a mirror that recovery found on a device. */
     public static Mirror recovered(StoredMirror stored, Timing timing, MirrorPort port) {
         Mirror mirror =
                 new Mirror(
@@ -83,49 +83,51 @@ public final class Mirror {
                         stored.last(),
                         new BlockSet(stored.stale()),
                         !stored.cuts().isEmpty());
-        // The stored floor lags by the changes that were in flight, which a resync then copies
-        // again.
-        // Only a mirror that may come from an image is worth that.
+        // The stored floor lags by the changes that were in flight, which a resync would then copy
+        // again. That cost is justified only for a mirror that may have been restored from an
+        // image.
         if (stored.standing().suspect()) {
             mirror.journal.raiseFloor(stored.floor());
         }
         return mirror;
     }
 
-    /** A mirror that is not on the device; the first permitted fence makes it. */
+    /**
+     * Creates the state machine for a missing mirror. The first fence that permits it creates it.
+     */
     public static Mirror absent(MirrorId id, Timing timing, MirrorPort port) {
         return new Mirror(
                 id, timing, port, null, Standing.NEW, Position.START, new BlockSet(), false);
     }
 
-    /** Whose it is. */
+    /** Returns the mirror's id. */
     public MirrorId id() {
         return id;
     }
 
-    /** Its durable words as last decided; for status displays. */
+    /** Returns the mirror's persistent state, for status output. */
     public Standing standing() {
         return standing;
     }
 
-    /** Whether the device holds it. */
+    /** Whether the mirror exists on the device. */
     public boolean exists() {
         return label != null;
     }
 
     /**
-     * Whether it is missing, or lacks data that the tables record as flushed on every in-sync
-     * mirror.
+     * Whether the mirror is missing, or lacks data that the metadata records as flushed on every
+     * in-sync mirror.
      */
     public boolean lacks(FlushedPosition flushed) {
         return !exists() || Rollback.lacksFlushedData(journal.last(), journal.stale(), flushed);
     }
 
     /**
-     * Has the device give up the snapshots that are no more, if there are any.
+     * Tells the device to drop deleted snapshots. Does nothing if the mirror never had snapshots.
      *
-     * @param listed those that volumes have by the tables, in which this mirror was placed already
-     * @param known to whoever made the list; others stay
+     * @param listed the snapshots of each volume, from metadata that already contains this mirror
+     * @param known the ids that the list can know about; snapshots with other ids are kept
      */
     public void keepSnapshots(Map<VolumeId, Set<SnapshotId>> listed, KnownIds known) {
         if (label != null && journal.hasSnapshots()) {
@@ -134,7 +136,7 @@ public final class Mirror {
         }
     }
 
-    /** Has the device give up those of its volume's snapshots that have ended, and no others. */
+    /** Tells the device to drop exactly these deleted snapshots of the mirror's volume. */
     public void dropSnapshots(Map<VolumeId, Set<SnapshotId>> ended) {
         if (label != null && ended.containsKey(label.volume())) {
             List<Long> ids = ended.get(label.volume()).stream().map(SnapshotId::value).toList();
@@ -142,7 +144,7 @@ public final class Mirror {
         }
     }
 
-    /** A message arrived over {@code link}. */
+    /** Handles a message that arrived over {@code link}. */
     public void received(long link, ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence fence) {
             onFence(link, message, fence);
@@ -157,12 +159,12 @@ public final class Mirror {
         } else if (message.epoch() < highestSeen()) {
             refuse(link, message);
         }
-        // Anything else belongs to a superseded session of the current epoch: nobody waits for it.
+        // Anything else belongs to a superseded session of the current epoch and needs no reply.
     }
 
     /**
-     * A scrub found blocks bad: the coordinator is told, who repairs them from another mirror.
-     * False if there is none now.
+     * Reports corrupt blocks that a scrub found to the coordinator, which repairs them from another
+     * mirror. Returns false if the mirror has had no session yet.
      */
     public boolean scrubbed(StoreAnswer.Corrupt found) {
         if (session.exists()) {
@@ -174,7 +176,7 @@ public final class Mirror {
         return session.exists();
     }
 
-    /** The time for which the port was asked has come. */
+    /** Called at the time that was requested with {@link MirrorPort#wakeAt}. */
     public void tick() {
         admitIfDue();
     }
@@ -198,7 +200,7 @@ public final class Mirror {
                 return;
             }
             if (epoch > session.epoch() && session.exists()) {
-                // From now on nothing is renewed for the lower epoch (H19); let it know.
+                // The lower epoch gets no more read leases (H19). Tell its coordinator.
                 answer(session, new MirrorReply.Refused(epoch));
             }
             pending = asked;
@@ -218,9 +220,7 @@ public final class Mirror {
                 : fence.label();
     }
 
-    /**
-     * The first to come keeps the epoch; the other has to ask for another ({@link SessionNumber}).
-     */
+    /** The first lease holder keeps the epoch; a second needs a new one ({@link SessionNumber}). */
     private boolean isOfAnotherHolder(PendingFence asked) {
         PendingFence waiting = pending;
         Session first = waiting == null ? session : waiting.session();
@@ -241,7 +241,7 @@ public final class Mirror {
         }
     }
 
-    /** Whether a fence is newer than the session and the fence that waits. */
+    /** Whether a fence is newer than both the session and the pending fence. */
     private boolean supersedes(PendingFence asked) {
         boolean afterSession = asked.epoch() > session.epoch() || asked.conn() > session.conn();
         PendingFence waiting = pending;
@@ -266,9 +266,13 @@ public final class Mirror {
     }
 
     /**
-     * Admits the pending session when nothing stands against it. 1. No promise is under way: an
-     * older coordinator may still be answering reads. 2. Every append is answered: what the older
-     * coordinator sent takes effect before the answer, or never. 3. The epoch is durable.
+     * Admits the pending session once three conditions hold.
+     *
+     * <ol>
+     *   <li>No read lease of a lower epoch is valid. That coordinator could still answer reads.
+     *   <li>Every append has completed, so older changes take effect before the reply or never.
+     *   <li>The new epoch is durable.
+     * </ol>
      */
     private void admitIfDue() {
         PendingFence next = pending;
@@ -280,9 +284,9 @@ public final class Mirror {
             return;
         }
         if (!journal.drained()) {
-            return; // answered() comes back here
+            return; // answered() tries again
         }
-        session = session.ended(); // whatever of it arrives from here on is not applied
+        session = session.ended(); // later requests of the old session are not applied
         long maxTerm = Math.max(standing.maxTermNanos(), timing.term());
         boolean labelled = next.label().equals(label);
         if (labelled && next.epoch() == standing.accepted() && maxTerm == standing.maxTermNanos()) {
@@ -328,7 +332,7 @@ public final class Mirror {
                     if (next != null && next.epoch() == accepted.accepted()) {
                         admit(next);
                     } else {
-                        admitIfDue(); // overtaken by a higher epoch meanwhile
+                        admitIfDue(); // a higher epoch arrived meanwhile
                     }
                 });
     }
@@ -355,7 +359,7 @@ public final class Mirror {
         }
     }
 
-    /** An append or sync was answered: a fence may have waited for it. */
+    /** Called when an append has completed, because a fence may be waiting for it. */
     void answered() {
         admitIfDue();
     }
@@ -364,7 +368,7 @@ public final class Mirror {
         return session;
     }
 
-    /** Grants a promise unless a higher epoch is waiting. */
+    /** Grants a read lease unless a higher epoch is pending. */
     boolean grantReadLease() {
         if (highestSeen() > session.epoch()) {
             return false;
@@ -378,7 +382,7 @@ public final class Mirror {
         admitIfDue();
     }
 
-    /** Replaces the standing, then calls {@code next} unless the device fails. */
+    /** Stores the mirror's persistent state, then runs {@code next} unless the device fails. */
     void persist(Standing changed, Runnable next) {
         Session asked = session;
         standing = changed;
@@ -393,14 +397,11 @@ public final class Mirror {
                 });
     }
 
-    /**
-     * A sync failed: from now on, durably if the device still can, the mirror trusts itself no
-     * more.
-     */
+    /** Marks the mirror as suspect after a failed sync, durably if the device still works. */
     void suspect() {
         standing =
                 new Standing(standing.accepted(), true, standing.maxTermNanos(), standing.roster());
-        // A higher epoch may be on its way to the device: it must not be taken back.
+        // A higher epoch may be in flight to the device, and must not be overwritten.
         long accepted = Math.max(standing.accepted(), accepting);
         port.submit(
                 new StoreRequest.Persist(
@@ -408,14 +409,14 @@ public final class Mirror {
                 answer -> {});
     }
 
-    /** Tells the coordinator, if its session is still the one that asked. */
+    /** Sends a reply, unless the requesting session has ended. */
     void reply(Session asked, MirrorReply reply) {
         if (asked.equals(session)) {
             answer(session, reply);
         }
     }
 
-    /** Ends the session that asked: the coordinator must fence again. */
+    /** Ends the requesting session with an error. The coordinator must fence again. */
     void fail(Session asked, ErrorCode code, String message) {
         if (asked.equals(session)) {
             answer(session, new MirrorReply.Failed(code, message));

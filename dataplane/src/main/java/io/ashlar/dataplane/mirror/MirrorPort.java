@@ -5,19 +5,22 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import java.util.function.Consumer;
 
-/** What a {@link Mirror} needs of the world. Called and calling back on the mirror's one thread. */
+/**
+ * The clock, network and device of a {@link Mirror}. All calls and callbacks run on the mirror's
+ * thread.
+ */
 public interface MirrorPort {
 
     /** The monotonic clock, in nanoseconds. */
     long now();
 
-    /** Sends a reply over {@code link}; silently dropped if that link is gone. */
+    /** Sends a reply over {@code link}. The reply is dropped if that link has closed. */
     void say(long link, FromMirror reply);
 
-    /** Asks the mirror's device; requests take effect in the order of their submission. */
+    /** Submits a request to the mirror's device. Requests take effect in submission order. */
     void submit(StoreRequest request, Consumer<StoreAnswer> answer);
 
-    /** Bytes of blocks that the mirror's device still has room for now. */
+    /** Returns the free space of the mirror's device, in bytes. */
     long roomBytes();
 
     /** Calls {@link Mirror#tick()} at or soon after {@code nanos}. */

@@ -2,10 +2,10 @@ package io.ashlar.dataplane.mirror;
 
 import io.ashlar.dataplane.store.MirrorLabel;
 
-/** A fence that waits for its turn; at most one a mirror, the newest. */
+/** A fence that has not been admitted yet. A mirror keeps only the newest one. */
 record PendingFence(long epoch, long conn, long link, MirrorLabel label) {
 
-    /** The session that it becomes. */
+    /** The session that this fence opens. */
     Session session() {
         return new Session(epoch, conn, link);
     }

@@ -3,34 +3,34 @@ package io.ashlar.dataplane.mirror;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * Until when this mirror must not accept a higher epoch: because it promised so to its coordinator,
- * or because it may have promised so just before it died (protocol.md, H4).
+ * The time until which a mirror must not accept a higher epoch, because it has granted a read
+ * lease, or may have granted one just before its process ended (protocol.md, H4).
  */
 final class ReadLease {
 
     private long until;
 
     /**
-     * After a start.
+     * Assumes that a read lease was granted just before this process started.
      *
-     * @param now when
-     * @param maxTerm the longest promise ever granted before
+     * @param now the current time
+     * @param maxTerm the longest term that the mirror has ever granted
      */
     ReadLease(long now, long maxTerm) {
         until = now + Timing.kept(maxTerm);
     }
 
-    /** Grants, or extends, a promise. */
+    /** Grants or extends the read lease. */
     void grant(long now, long term) {
         until = Math.max(until, now + Timing.kept(term));
     }
 
-    /** The coordinator no longer relies on it. */
+    /** Ends the read lease early, because the coordinator has returned it. */
     void release(long now) {
         until = now;
     }
 
-    /** The end of the promise on this mirror's clock. */
+    /** The expiry time on this mirror's clock. */
     long until() {
         return until;
     }

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Carries out the requests of the admitted session. Each is checked against the session when it
- * arrives (by {@link Mirror}), submitted to the device in that order, and answered only if the
- * session is still the same.
+ * Executes the requests of a mirror's current session. {@link Mirror} checks each against the
+ * session on arrival. They are submitted to the device in arrival order, and answered only if the
+ * session is still current.
  */
 final class RequestHandler {
 
@@ -26,8 +26,8 @@ final class RequestHandler {
     private final MirrorPort port;
 
     /**
-     * What came behind a resync start that the device has not answered yet. A write behind one that
-     * is refused could continue the old journal, and what was to be noted as stale would be lost.
+     * Requests that arrived while a resync start is in flight. If the device rejected the start, a
+     * later write could continue the old journal, and the list of stale blocks would be lost.
      */
     private final ArrayDeque<MirrorRequest> heldRequests = new ArrayDeque<>();
 
@@ -99,7 +99,7 @@ final class RequestHandler {
         if (seq < journal.nextSeq()) {
             if (seq <= journal.last().seq()) {
                 mirror.reply(mirror.session(), written());
-            } // else its first copy is under way and will be answered
+            } // else the first copy is in flight and will be answered
         } else if (seq == journal.nextSeq()) {
             append(record, this::written);
         } else {
@@ -138,7 +138,7 @@ final class RequestHandler {
                 });
     }
 
-    /** Goes on with what waited, unless the session has ended. */
+    /** Executes the held requests, unless the session has ended. */
     private void started(Session asked) {
         starting = false;
         List<MirrorRequest> held = List.copyOf(heldRequests);
@@ -161,7 +161,7 @@ final class RequestHandler {
         sync(() -> mirror.reply(mirror.session(), new MirrorReply.Flushed(flush.id())));
     }
 
-    /** A failed sync makes the mirror suspect for good: what it covered may be gone (P5). */
+    /** A failed sync is never retried. Its data may be lost, so the mirror becomes suspect (P5). */
     private void sync(Runnable next) {
         Session asked = mirror.session();
         port.submit(
@@ -188,8 +188,8 @@ final class RequestHandler {
                     "JoinReady arrived before the writes that it covers");
             return;
         }
-        // 1. Everything is durable. 2. Only then the mirror may call itself trustworthy. 3. Only
-        // then it may be proposed as a member (H7).
+        // 1. Make all data durable. 2. Clear the suspect flag. 3. Reply, after which the mirror may
+        // be proposed as a member (H7).
         sync(() -> {
             Session asked = mirror.session();
             mirror.persist(

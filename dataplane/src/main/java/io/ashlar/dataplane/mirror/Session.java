@@ -1,15 +1,15 @@
 package io.ashlar.dataplane.mirror;
 
 /**
- * A coordinator's numbered session with the mirror.
+ * A session between a coordinator and this mirror.
  *
- * @param epoch the coordinator's
- * @param conn grows with every session of the epoch
- * @param link where its messages come from
+ * @param epoch the coordinator's epoch
+ * @param conn the session number, which increases within the epoch
+ * @param link the link on which its messages arrive
  */
 record Session(long epoch, long conn, long link) {
 
-    /** Before any. */
+    /** The value before the first session. */
     static final Session NONE = new Session(0, 0, 0);
 
     boolean is(long otherEpoch, long otherConn, long otherLink) {
@@ -17,8 +17,8 @@ record Session(long epoch, long conn, long link) {
     }
 
     /**
-     * The same session, over: no link is its link any more, but an older fence that arrives late
-     * still finds it in its way (H16).
+     * Returns this session as ended. It matches no link any more, but keeps its numbers so that an
+     * older fence that arrives late is still ignored (H16).
      */
     Session ended() {
         return new Session(epoch, conn, NONE.link);

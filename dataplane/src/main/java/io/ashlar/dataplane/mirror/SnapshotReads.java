@@ -8,8 +8,8 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.function.Consumer;
 
 /**
- * Reads of snapshots. They need no session: a cut names one content for ever, and a mirror that has
- * that very cut, and the blocks, has the right ones, whoever coordinates the extent now.
+ * Serves snapshot reads. They need no session: a snapshot point identifies the same data for ever,
+ * so any mirror that has that point and the blocks returns the correct data.
  */
 final class SnapshotReads {
 

@@ -1,7 +1,8 @@
 /**
- * The mirror's side of the protocol: sessions, epochs, promises. A state machine without I/O,
- * thread or clock: its shell calls it with what arrived and carries out what it asks of its {@code
- * MirrorPort}.
+ * The mirror's side of the replication protocol: sessions, epochs and read leases.
+ *
+ * <p>{@code Mirror} is a state machine without I/O, threads or a clock. A shard or the simulator
+ * passes it messages and implements its {@code MirrorPort}.
  */
 @NullMarked
 package io.ashlar.dataplane.mirror;

@@ -5,15 +5,15 @@ import io.ashlar.metadata.model.Publications.Publication;
 import java.util.List;
 
 /**
- * Which clients may use a volume for as long as an epoch lasts (protocol.md, "Who may use a
- * volume").
+ * The clients that may use a volume during one epoch (protocol.md, "Who may use a volume").
  *
- * @param changes how often the list had changed when the epoch began
- * @param numbers of the publications that let clients in; without any, those who name none may come
+ * @param changes how often the publication list had changed when the epoch began
+ * @param numbers the valid publication numbers; if empty, clients that name no publication are
+ *     admitted
  */
 public record Admission(long changes, List<Long> numbers) {
 
-    /** Of a volume that was never published. */
+    /** The admission of a volume that was never published. */
     public static final Admission OPEN = new Admission(0, List.of());
 
     /** Copies the list. */
@@ -21,7 +21,7 @@ public record Admission(long changes, List<Long> numbers) {
         numbers = List.copyOf(numbers);
     }
 
-    /** What the tables say. */
+    /** Creates the admission for a volume's publications. */
     public static Admission of(Publications publications) {
         return new Admission(
                 publications.changes(),
@@ -31,18 +31,23 @@ public record Admission(long changes, List<Long> numbers) {
     /**
      * Whether a client may use the volume.
      *
-     * @param number of the publication that it names; 0 if it names none
+     * @param number the publication that the client names; 0 for none
      */
     public boolean admits(long number) {
         return numbers.isEmpty() ? number == 0 : numbers.contains(number);
     }
 
-    /** Whether a client that is not admitted by the tables' own list need not ask again. */
+    /**
+     * Whether the client is rejected for good: it is not admitted, and its publication is not newer
+     * than this list.
+     */
     public boolean refuses(long number) {
         return number <= changes && !admits(number);
     }
 
-    /** Whether a server that knows no publications may carry clients' requests. */
+    /**
+     * Whether there are no publications, so that a server that does not support them may forward.
+     */
     public boolean open() {
         return numbers.isEmpty();
     }

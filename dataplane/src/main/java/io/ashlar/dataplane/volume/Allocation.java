@@ -4,13 +4,13 @@ package io.ashlar.dataplane.volume;
  * A run of bytes with the same block status.
  *
  * @param length in bytes, at least 1
- * @param kind what is there
+ * @param kind the block status
  */
 public record Allocation(long length, Kind kind) {
 
-    /** What a run holds. */
+    /** The block status of a run. */
     public enum Kind {
-        /** Bytes. */
+        /** Holds data. */
         DATA,
         /** Allocated, reads as zeros. */
         ZERO,

@@ -7,50 +7,50 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A volume that a client has open on this server. All calls are made on {@link #loop()}, and every
- * reply arrives there. Offsets and lengths are bytes, at any granularity, within the size (the
- * front end checks); a length is at least 1 and, for read and write, at most {@link
- * #MAX_REQUEST_BYTES}.
+ * A volume that a client has open on this server. All calls and replies run on {@link #loop()}.
+ * Offsets and lengths are in bytes and need no alignment. The front end checks that they are within
+ * the volume. A length is at least 1 and, for reads and writes, at most {@link #MAX_REQUEST_BYTES}.
  *
- * <p>A reply of {@code done} to a write means that it is on every mirror of the in-sync set. What
- * is not yet flushed survives the crash of any process, not the loss of power of every mirror's
- * machine. {@code fua} adds the flush of this very request.
+ * <p>A write is acknowledged once it is on every mirror of the in-sync set. Unflushed data survives
+ * the crash of any process, but not a power failure of all the mirrors' machines. With {@code fua},
+ * the request is also flushed before it is acknowledged.
  */
 public interface AttachedVolume {
 
     /** The longest read or write, 32 MiB. */
     int MAX_REQUEST_BYTES = 32 << 20;
 
-    /** What is attached. */
+    /** Returns the name and size of the volume. */
     ExportInfo info();
 
-    /** The event loop that owns the volume; a connection that serves it lives there too. */
+    /** Returns the event loop that owns the volume. Its client connections run on the same loop. */
     EventLoop loop();
 
-    /** Reads. */
+    /** Reads a range. */
     void read(long offset, int length, Reply<byte[]> reply);
 
-    /** Writes; the array is given away. */
+    /** Writes a range. Takes ownership of the array. */
     void write(long offset, byte[] data, boolean fua, Reply<Done> reply);
 
-    /** Zeros a range; {@code mayTrim} allows the space to be given back. */
+    /** Zeros a range. {@code mayTrim} allows it to be deallocated. */
     void zero(long offset, long length, boolean mayTrim, boolean fua, Reply<Done> reply);
 
-    /** Gives the space of a range back; it reads as zeros (partial blocks are zeroed too). */
+    /** Deallocates a range. It reads as zeros afterwards, including partial blocks. */
     void trim(long offset, long length, boolean fua, Reply<Done> reply);
 
     /** Makes every write that was acknowledged before, on any connection, durable (P4). */
     void flush(Reply<Done> reply);
 
     /**
-     * Which parts of a range hold data; the runs cover it from its start, perhaps not to its end,
-     * and adjacent runs differ in kind.
+     * Returns the block status of a range. The runs begin at its start and may end early. Adjacent
+     * runs differ in kind.
      */
     void allocation(long offset, long length, Reply<List<Allocation>> reply);
 
     /**
-     * Which parts of a range changed since an earlier snapshot: they are {@code DATA}, or {@code
-     * ZERO} if they read as zeros now; the others are {@code HOLE}. Else as {@link #allocation}.
+     * Returns the parts of a range that changed since an earlier snapshot, in the form of {@link
+     * #allocation}. Changed parts are {@code DATA}, or {@code ZERO} if they now read as zeros.
+     * Unchanged parts are {@code HOLE}.
      *
      * @param since an earlier snapshot's name, or a {@link SnapshotMark}
      */
@@ -59,46 +59,46 @@ public interface AttachedVolume {
     }
 
     /**
-     * The client has come, perhaps from another server that it gave up. Answered when nothing that
-     * it had asked for there can take effect after what it asks for here: all of that is executed,
-     * or never will be.
+     * Announces a new client, which may have abandoned requests on another server. Replies once
+     * those requests have been executed or never will be, so that they cannot overtake new ones.
      */
     default void arrive(Reply<Done> reply) {
         reply.done(Done.DONE);
     }
 
     /**
-     * Calls {@code look}, on the loop, whenever it has to be known whether the client is still
-     * there: if it has left, {@code look} ends the attachment before it returns, and nothing more
-     * of what the client had sent is asked for.
+     * Registers a check whether the client is still connected, which runs on the loop. If the
+     * client has disconnected, the check must detach before it returns and submit none of the
+     * client's remaining requests.
      */
     default void onRollCall(Runnable look) {}
 
     /**
-     * Hands {@code gate} each step that asks for the client's requests again. The gate runs it, on
-     * the loop, once it knows that the client still waits for them.
+     * Registers a gate for resending requests after a failover. The gate must run the given step,
+     * on the loop, once it knows that the client is still waiting for the replies.
      */
     default void onResend(Consumer<Runnable> gate) {}
 
     /**
-     * Calls {@code action}, on the loop, whenever the volume is at its limit, with how many
-     * nanoseconds the client has to rest before anything more is asked for. Who does not listen is
-     * not limited.
+     * Registers a throttle callback. Whenever the volume reaches its rate limit, it is called on
+     * the loop with the nanoseconds to wait before the next request. An attachment without this
+     * callback is not limited.
      */
     default void onRest(LongConsumer action) {}
 
     /**
-     * Calls {@code action}, once, on the loop, when this attachment can no longer be served and
-     * requests without a reply will get none: the client must attach again.
+     * Registers a callback that runs once, on the loop, when this attachment can no longer be
+     * served. Unanswered requests get no reply, and the client must attach again.
      */
     void onLost(Runnable action);
 
     /**
-     * The client sends no more. It may wait for what has no answer yet, or have gone elsewhere to
-     * ask for it again: an attachment that could ask again on another way is lost instead.
+     * Signals that the client will send no more requests. It may still wait for replies, or it may
+     * have resent its requests to another server. So the attachment is lost instead of failing
+     * over.
      */
     default void leaving() {}
 
-    /** Ends the attachment; replies still under way may yet arrive. */
+    /** Ends the attachment. Replies to requests in flight may still arrive. */
     void detach();
 }

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.volume;
 
-/** The result of an operation that has none but its success. */
+/** The result of a successful operation that returns no value. */
 public enum Done {
-    /** Done. */
+    /** The operation succeeded. */
     DONE
 }

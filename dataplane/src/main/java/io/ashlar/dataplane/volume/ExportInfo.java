@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A volume as a front end offers it.
+ * Describes a volume or snapshot that a front end exports.
  *
- * @param name what clients ask for
- * @param sizeBytes its size
- * @param id tells it from others that had or will have its name; empty outside a cluster
- * @param earlier of a snapshot, the names of the volume's earlier ones, the newest first
+ * @param name the export name
+ * @param sizeBytes the size
+ * @param id distinguishes volumes that have the same name at different times; empty outside a
+ *     cluster
+ * @param earlier for a snapshot, the names of the volume's earlier snapshots, newest first
  */
 public record ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, List<String> earlier) {
 
@@ -20,17 +21,17 @@ public record ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, Lis
         earlier = List.copyOf(earlier);
     }
 
-    /** A volume, or a snapshot that knows no earlier ones. */
+    /** Describes a volume, or a snapshot without earlier ones. */
     public ExportInfo(String name, long sizeBytes, Optional<VolumeId> id) {
         this(name, sizeBytes, id, List.of());
     }
 
-    /** One that has nothing but its name. */
+    /** Describes an export without a volume id. */
     public ExportInfo(String name, long sizeBytes) {
         this(name, sizeBytes, Optional.empty());
     }
 
-    /** Whether it can be told what changed since an earlier snapshot, or a mark of one. */
+    /** Whether the export can list its changes since this snapshot name or snapshot mark. */
     public boolean tellsChangesSince(String point) {
         return earlier.contains(point)
                 || (SnapshotName.of(name).isPresent()

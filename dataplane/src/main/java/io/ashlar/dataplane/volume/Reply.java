@@ -5,19 +5,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Where an asynchronous result goes: exactly one of the two methods is called, once.
+ * The callback for an asynchronous result. Exactly one of the two methods is called, once.
  *
- * @param <T> the result
+ * @param <T> the type of the result
  */
 public interface Reply<T> {
 
-    /** It worked. */
+    /** The operation succeeded. */
     void done(T result);
 
-    /** It did not; the message names the thing and, where there is one, the remedy. */
+    /** The operation failed. The message names what failed and, if there is one, the remedy. */
     void failed(ErrorCode code, String message);
 
-    /** Made of what is done in either case. */
+    /** Creates a reply from a success handler and a failure handler. */
     static <T> Reply<T> of(Consumer<T> onDone, BiConsumer<ErrorCode, String> onFailure) {
         return new Reply<>() {
             @Override
@@ -32,7 +32,7 @@ public interface Reply<T> {
         };
     }
 
-    /** Goes on with what is done; a failure is that of {@code whole}. */
+    /** Creates a reply that passes a result to {@code next} and a failure to {@code whole}. */
     static <T> Reply<T> then(Consumer<T> next, Reply<?> whole) {
         return new Reply<>() {
             @Override

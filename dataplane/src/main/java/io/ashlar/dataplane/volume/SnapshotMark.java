@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is to be kept of a snapshot to be told later what changed since, when the snapshot itself is
- * long deleted: its place in the history of each extent.
+ * A snapshot's position in the history of each extent. It is enough to list the blocks that changed
+ * since the snapshot, even after the snapshot has been deleted.
  *
- * @param volume of which the snapshot is
- * @param first the extent that the first place belongs to; all others count as changed
- * @param places in the extents' order
+ * @param volume the snapshot's volume
+ * @param first the index of the first extent covered; extents that are not covered count as changed
+ * @param places the positions, in extent order
  */
 public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
 
-    /** A place in an extent's history. */
+    /** A position in an extent's history. */
     public record Place(long epoch, long seq) {}
 
-    /** So many places always fit into the name of a metadata context, which has 4096 bytes. */
+    /** This many positions always fit into the 4096-byte name of an NBD metadata context. */
     public static final int MOST_NAMED = 150;
 
-    /** No name of a snapshot begins so: it has a colon. */
+    /** Snapshot names contain no colon, so none starts with this prefix. */
     private static final String PREFIX = "mark:";
 
     private static final int MOST_VARINT_BITS = 63;
@@ -35,7 +35,7 @@ public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
         places = List.copyOf(places);
     }
 
-    /** Of a snapshot that is taken. */
+    /** Creates the mark of a snapshot that has been taken. */
     public static SnapshotMark of(SnapshotRow snapshot) {
         return new SnapshotMark(
                 snapshot.volume(),
@@ -43,20 +43,20 @@ public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
                 snapshot.cuts().stream().map(cut -> new Place(cut.epoch(), cut.seq())).toList());
     }
 
-    /** What it says of some extents. */
+    /** Returns the part of this mark that covers a range of extents. */
     public SnapshotMark part(int from, int count) {
         int start = Math.clamp(from - first, 0, places.size());
         int end = Math.clamp((long) from + count - first, start, places.size());
         return new SnapshotMark(volume, first + start, places.subList(start, end));
     }
 
-    /** The place in the history of an extent; empty if it says nothing of it. */
+    /** Returns the position for an extent; empty if the mark does not cover it. */
     public Optional<Place> of(int extent) {
         int at = extent - first;
         return at < 0 || at >= places.size() ? Optional.empty() : Optional.of(places.get(at));
     }
 
-    /** {@code mark:VOLUME:FIRST:PLACES}, for {@link #parse}. */
+    /** Formats the mark as {@code mark:VOLUME:FIRST:PLACES}, which {@link #parse} reads. */
     @Override
     public String toString() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -77,20 +77,20 @@ public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
         out.write((int) left);
     }
 
-    /** Whether a text is meant to be a mark, not the name of a snapshot. */
+    /** Whether the text has the prefix of a mark, and so is not a snapshot name. */
     public static boolean isMeant(String text) {
         return text.startsWith(PREFIX);
     }
 
     /**
-     * The same with its cluster, for {@link #parse(String, ClusterId)}. Who keeps a mark needs
-     * that: a cluster that is set up anew gives its volumes and changes the same numbers again.
+     * Formats the mark with its cluster id, for {@link #parse(String, ClusterId)}. Stored marks
+     * need the id, because a recreated cluster reuses volume ids and positions.
      */
     public String in(ClusterId cluster) {
         return this + ":" + cluster;
     }
 
-    /** What {@link #in} or {@link #toString} wrote; empty if it names another cluster. */
+    /** Parses the output of {@link #in} or {@link #toString}; empty if it names another cluster. */
     public static Optional<SnapshotMark> parse(String text, ClusterId here) {
         String[] parts = text.split(":", -1);
         return parts.length == 5 && !parts[4].equals(here.toString())
@@ -98,7 +98,7 @@ public record SnapshotMark(VolumeId volume, int first, List<Place> places) {
                 : parse(text);
     }
 
-    /** The same of whatever cluster; empty if it is not of that form. */
+    /** Parses a mark of any cluster; empty if the text is malformed. */
     public static Optional<SnapshotMark> parse(String text) {
         String[] parts = text.split(":", -1);
         if (!isMeant(text) || parts.length < 4 || parts.length > 5) {

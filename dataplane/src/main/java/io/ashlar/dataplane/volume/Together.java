@@ -4,11 +4,10 @@ import io.ashlar.common.error.ErrorCode;
 import java.util.function.Consumer;
 
 /**
- * Several parts, one answer: calls {@code reply} when all parts are done, or once all are answered
- * and one of them failed. So after a failure nothing is under way that could land on what the
- * client does next.
+ * Joins the replies to the parts of a request into one reply. It waits for all parts even if one
+ * fails, so that no part is still in flight and can overwrite the client's next write.
  *
- * @param <T> the result
+ * @param <T> the type of the result
  */
 public final class Together<T> {
 
@@ -19,7 +18,9 @@ public final class Together<T> {
     private ErrorCode code = ErrorCode.IO;
     private String message = "";
 
-    /** {@code result} is the answer if no part fails; the parts may fill it. */
+    /**
+     * Creates a join that replies with {@code result} if no part fails. The parts may fill it in.
+     */
     public Together(int parts, T result, Reply<T> reply) {
         this.open = parts;
         this.result = result;
@@ -44,12 +45,12 @@ public final class Together<T> {
         }
     }
 
-    /** The answer to one part. */
+    /** Returns the reply for one part. */
     public <P> Reply<P> part() {
         return part(_ -> {});
     }
 
-    /** The same; {@code keep} puts what the part has brought into the result. */
+    /** Returns the reply for one part. {@code keep} stores the part's value in the result. */
     public <P> Reply<P> part(Consumer<P> keep) {
         return new Reply<>() {
             private boolean over;

@@ -1,6 +1,6 @@
 /**
- * The seam between front ends and coordinators: an attached volume with byte-granular, asynchronous
- * I/O.
+ * The interface between front ends such as NBD and the rest of the data plane: an attached volume
+ * with asynchronous I/O at byte granularity.
  */
 @NullMarked
 package io.ashlar.dataplane.volume;
