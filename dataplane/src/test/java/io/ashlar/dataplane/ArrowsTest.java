@@ -9,7 +9,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The arrows of the layout: what is pure stays pure, and nobody looks upwards. */
+/** Enforces the dependency rules between packages, and that the state machines stay pure. */
 @AnalyzeClasses(
         packages = "io.ashlar.dataplane",
         importOptions = ImportOption.DoNotIncludeTests.class)

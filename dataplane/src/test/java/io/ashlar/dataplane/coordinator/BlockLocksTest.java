@@ -68,7 +68,7 @@ final class BlockLocksTest {
         assertEquals(List.of("change"), order);
     }
 
-    /** A mirror on this server may answer at once, before all that waits was looked at. */
+    /** A local mirror may reply synchronously, before all waiting requests were examined. */
     @Test
     void aNestedReleasePreservesTheOrder() {
         locks.hold(1, 9, held::add);

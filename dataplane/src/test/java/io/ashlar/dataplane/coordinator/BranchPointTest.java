@@ -37,9 +37,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * H11 after an override: the extent goes on from a mirror that wrote on by itself after the others
- * had begun a later epoch without it. The new epoch begins in the history where that mirror left
- * it, or one that comes back would be thought to share what the mirror wrote alone.
+ * Tests H11 after an override that promotes a mirror which had diverged from the other mirrors. The
+ * new epoch must start in the history at the point of divergence. Otherwise a returning mirror
+ * would appear to share the changes that only the promoted mirror has.
  */
 final class BranchPointTest implements CoordinatorPort {
 
@@ -62,7 +62,7 @@ final class BranchPointTest implements CoordinatorPort {
     private final ArrayDeque<ToMirror> asked = new ArrayDeque<>();
     private long now;
 
-    /** The first seq of the new epoch when an operator has chosen a mirror that ends there. */
+    /** The first seq of the new epoch when the promoted mirror ends at this position. */
     private long beginsAt(Position end, List<EpochStart> history) {
         ExtentRow born = ExtentRow.born(new ExtentId(3), new VolumeId(2), 0, List.of(LOST, CHOSEN));
         ExtentRow row =
@@ -144,8 +144,8 @@ final class BranchPointTest implements CoordinatorPort {
     }
 
     /**
-     * Others may hold the block as of any change, and each as of another: whoever comes back is
-     * compared from the first change on, or two of them would differ in it for ever.
+     * Each other mirror may hold a different version of the block. A returning mirror must be
+     * resynced from the first change, or two mirrors would differ for ever.
      */
     @Test
     void withAStaleBlockThatCannotBeReadTheChosenMirrorSharesNothing() {
@@ -162,7 +162,7 @@ final class BranchPointTest implements CoordinatorPort {
         assertEquals(List.of(0L), adopted);
     }
 
-    /** Then nothing is stale any more, and what was has the seq that it always had. */
+    /** No block is stale then, and the formerly stale ones still have their old seq. */
     @Test
     void aCloneSharesNothingEitherWhenACoordinatorDiedAfterThat() {
         origin = Optional.of(new InheritanceTest());

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares what the tables say of snapshot marks with an extent's complete journal. */
+/** Compares the metadata's verdict on snapshot marks with an extent's complete journal. */
 class ChangedSinceTest {
 
     private static final VolumeId VOLUME = new VolumeId(1);
@@ -191,7 +191,7 @@ class ChangedSinceTest {
         assertTrue(rescued > 1000 && refused > 1000, rescued + " rescued, " + refused + " lost");
     }
 
-    /** One epoch in so many loses changes, by a power cut or an override. */
+    /** One epoch in {@code oneIn} loses changes, by a power failure or an override. */
     private void nextEpoch(Random random, int oneIn) {
         if (random.nextInt(oneIn) > 0) {
             activate(journal.size(), false);

@@ -44,8 +44,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A coordinator of one extent, and mirrors on it whose every answer the test gives, but for what
- * brings the coordinator into service.
+ * A coordinator of one extent with two scripted mirrors. The fixture answers the takeover and the
+ * heartbeats itself; the test supplies all other replies.
  */
 final class CoordinatorFixture implements CoordinatorPort {
 
@@ -60,7 +60,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private final List<Command.MemberChange> proposals = new ArrayList<>();
     private final List<Command> told = new ArrayList<>();
 
-    /** Who does not answer, and what it would have said. */
+    /** The mirrors that do not answer, with their withheld replies. */
     private final Map<MirrorId, ArrayDeque<Runnable>> gone = new HashMap<>();
 
     private final Set<MirrorId> writing = new HashSet<>();
@@ -71,7 +71,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
     private final Liveness liveness = new Liveness();
 
-    /** Whose servers send signs of life. */
+    /** The mirrors whose servers send heartbeats. */
     private final Set<MirrorId> audible = new HashSet<>();
 
     private final VolumeCoordinator coordinator;
@@ -81,7 +81,7 @@ final class CoordinatorFixture implements CoordinatorPort {
     private Optional<String> resigned = Optional.empty();
     private long now;
 
-    /** What became of a request. */
+    /** Records the outcome of a request. */
     static final class Outcome implements Reply<Done> {
 
         private String text = "open";
@@ -103,9 +103,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         }
     }
 
-    /**
-     * Both mirrors exist, those of {@code inSync} are members; rooms are those of their devices.
-     */
+    /** Both mirrors exist, with the given free space. Those in {@code inSync} are members. */
     CoordinatorFixture(List<MirrorId> inSync, long roomOfA, long roomOfB) {
         this(inSync, roomOfA, roomOfB, inSync.contains(B) ? 9 : 8);
     }
@@ -144,7 +142,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                 List.of(A, B), 1L << 40, 1L << 40, 9, 9, reached, Optional.empty(), 2);
     }
 
-    /** Both mirrors are in sync and end at these seqs, the tables record a flush, no link is up. */
+    /** Both mirrors are in sync and end at these seqs. A flush is recorded, and no link is up. */
     static CoordinatorFixture flushedThrough(long seq, long lastOfA, long lastOfB) {
         return new CoordinatorFixture(
                 List.of(A, B),
@@ -158,7 +156,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                 new FlushedPosition(1, seq));
     }
 
-    /** Both mirrors are in sync, one is enough, and B is to go. */
+    /** Both mirrors are in sync, one is enough, and B is retiring. */
     static CoordinatorFixture retiringB() {
         CoordinatorFixture stage =
                 new CoordinatorFixture(
@@ -170,7 +168,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                         List.of(A, B),
                         Optional.empty(),
                         1);
-        stage.write(0, 1); // under way when the plan comes
+        stage.write(0, 1); // in flight when the plan arrives
         stage.row = stage.row.withPlan(List.of(A, B), List.of(B), stage.row.planVersion() + 1);
         stage.replan(List.of());
         return stage;
@@ -241,7 +239,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         List.of(A, B).forEach(mirror -> liveness.connectFailed(serverOf(mirror), now));
         reached.forEach(this::linkReturns);
         coordinator.tick();
-        coordinator.confirm(() -> {}); // as a client does that attaches
+        coordinator.confirm(() -> {}); // as an attaching client does
         pass(0);
     }
 
@@ -254,7 +252,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         return new ServerId("s" + mirror.value());
     }
 
-    /** Time passes, and what is to be answered of itself is. */
+    /** Advances the time, and delivers the automatic replies. */
     void pass(long millis) {
         for (long i = 0; i <= millis; i += 25) {
             now += Math.min(25, millis - i) * 1_000_000;
@@ -272,7 +270,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         plan(new SnapshotRow(snapshot, row.volume(), "s", 1, 0, List.of()));
     }
 
-    /** The tables have one that is to be taken with that of another volume, and is so far. */
+    /** Plans a group snapshot with another volume, at the given stage. */
     void plan(SnapshotId snapshot, SnapshotGroup.Stage stage) {
         plan(
                 new SnapshotRow(snapshot, row.volume(), "s", 1, 0, List.of())
@@ -293,7 +291,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         replan(List.of());
     }
 
-    /** Where flushes were reported to have reached, in order. */
+    /** The reported flushed positions, in order. */
     List<FlushedPosition> flushes() {
         return flushes;
     }
@@ -313,19 +311,19 @@ final class CoordinatorFixture implements CoordinatorPort {
                         snapshots));
     }
 
-    /** What the metadata group was told of snapshots since the last call. */
+    /** The snapshot commands sent to the metadata group since the last call. */
     List<Command> told() {
         List<Command> all = List.copyOf(told);
         told.clear();
         return all;
     }
 
-    /** All coordinators of a group are as far as this one said. */
+    /** All coordinators of a group have reached the stage that this one reported. */
     void advanced(Command step) {
         coordinator.advanced((Command.AdvanceSnapshot) step);
     }
 
-    /** Somebody has given the group up. */
+    /** Another coordinator has aborted the group. */
     void givenUp(Command step) {
         coordinator.givenUp((Command.AdvanceSnapshot) step);
     }
@@ -335,24 +333,24 @@ final class CoordinatorFixture implements CoordinatorPort {
         now += millis * 1_000_000;
     }
 
-    /** A mirror's server dies, and nobody knows yet. */
+    /** A mirror's server dies silently. */
     void dies(MirrorId mirror) {
         lags(mirror);
         audible.remove(mirror);
     }
 
-    /** A mirror answers no {@code Ask} and no {@code Fence}, while its server is heard. */
+    /** A mirror answers no {@code Ask} and no {@code Fence}, but its server sends heartbeats. */
     void lags(MirrorId mirror) {
         gone.put(mirror, new ArrayDeque<>());
     }
 
-    /** It was only slow. */
+    /** The mirror answers again. */
     void lives(MirrorId mirror) {
         answers.addAll(gone.remove(mirror));
         audible.add(mirror);
     }
 
-    /** A mirror writes what it is sent from now on, and says so. */
+    /** From now on, a mirror acknowledges every write. */
     void writes(MirrorId mirror) {
         writing.add(mirror);
     }
@@ -363,7 +361,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         liveness.connectFailed(serverOf(mirror), now);
     }
 
-    /** The link is down, and the greeting of the next is not answered yet. */
+    /** The link is down, and the handshake of the next one is not answered yet. */
     void linkIsRedialled(MirrorId mirror) {
         audible.remove(mirror);
         liveness.connecting(serverOf(mirror), now);
@@ -376,7 +374,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         coordinator.link(serverOf(mirror), true);
     }
 
-    /** A device's room as its mirrors tell it from now on. */
+    /** Sets the free space that a mirror reports. */
     void room(MirrorId mirror, long bytes) {
         rooms.put(mirror, bytes);
     }
@@ -400,7 +398,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         return outcome;
     }
 
-    /** The volume has all of its own. */
+    /** The clone has been flattened. */
     void standsAlone() {
         coordinator.standsAlone();
     }
@@ -416,7 +414,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         return outcome;
     }
 
-    /** Reads a block; only a mirror's answer is of interest, and whom it is asked. */
+    /** Reads a block, and returns the list that will receive the result. */
     List<Payload> read(long block) {
         return read(block, 1);
     }
@@ -462,7 +460,7 @@ final class CoordinatorFixture implements CoordinatorPort {
                 .orElseThrow(() -> new AssertionError("no " + type + " in " + requests));
     }
 
-    /** A mirror has all that it was sent. */
+    /** A mirror acknowledges everything that it was sent. */
     void written(MirrorId mirror) {
         MirrorRequest last = sentTo(mirror).getLast();
         if (last instanceof MirrorRequest.Write write) {
@@ -483,7 +481,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         coordinator.received(new FromMirror(mirror, asked.epoch(), asked.conn(), reply));
     }
 
-    /** What a mirror was sent since the last call, but for what is answered of itself. */
+    /** The requests sent to a mirror since the last call, except those answered automatically. */
     List<MirrorRequest> taken(MirrorId mirror) {
         ArrayDeque<MirrorRequest> all = sentTo(mirror);
         List<MirrorRequest> taken = new ArrayList<>(all);
@@ -499,14 +497,14 @@ final class CoordinatorFixture implements CoordinatorPort {
                 .toList();
     }
 
-    /** How many promises were asked for since the last call. */
+    /** The number of read lease requests since the last call. */
     int asks() {
         int count = asks;
         asks = 0;
         return count;
     }
 
-    /** What the metadata group was asked to change, in order. */
+    /** The proposals sent to the metadata group, in order. */
     List<Command.MemberChange> proposals() {
         return proposals;
     }
@@ -515,7 +513,7 @@ final class CoordinatorFixture implements CoordinatorPort {
         return resigned;
     }
 
-    /** What the coordinator noted of a kind, in order. */
+    /** The coordinator's events of one type, in order. */
     <T extends Note> List<T> notes(Class<T> kind) {
         return notes.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

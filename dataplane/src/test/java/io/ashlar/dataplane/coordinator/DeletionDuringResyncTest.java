@@ -48,7 +48,7 @@ final class DeletionDuringResyncTest {
         stage.pass(0);
     }
 
-    /** Answers the lists of a resync; the cuts that the target is told to have. */
+    /** Answers a resync's list requests, and returns the snapshot points sent to the target. */
     private List<Cut> start() {
         BlockSet changed = new BlockSet();
         changed.add(new BlockRange(0, 1));

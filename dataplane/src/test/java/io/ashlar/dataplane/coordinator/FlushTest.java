@@ -10,7 +10,7 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When mirrors are asked to sync, and when they need not be (P4). */
+/** Tests when a flush reaches the mirrors, and when it need not (P4). */
 final class FlushTest {
 
     private static final long PLENTY = 1L << 40;
@@ -45,7 +45,7 @@ final class FlushTest {
         assertEquals("done", again.toString());
     }
 
-    /** A later one may have acknowledged writes meanwhile, of which this one does not know. */
+    /** A later coordinator may have acknowledged writes that this one does not know of. */
     @Test
     void everyMirrorIsAskedIfThereMayBeAnotherCoordinator() {
         fixture.flush();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What a coordinator does for a snapshot of its volume and of another one at one instant. */
+/** Tests a coordinator's part in a group snapshot of two volumes. */
 final class GroupSnapshotsTest {
 
     private static final SnapshotId SNAPSHOT = new SnapshotId(7);
@@ -24,7 +24,7 @@ final class GroupSnapshotsTest {
     private final CoordinatorFixture stage =
             new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40);
 
-    /** Brings the coordinator to where it has said that it is ready. */
+    /** Advances the coordinator until it has reported that it is ready. */
     private Command ready() {
         stage.plan(SNAPSHOT, SnapshotGroup.Stage.PLANNED);
         stage.pass(25);
@@ -36,7 +36,7 @@ final class GroupSnapshotsTest {
         return step(SnapshotGroup.Stage.READY);
     }
 
-    /** Brings it to where it has said that it holds changes back. */
+    /** Advances it until it has reported that it holds back changes. */
     private Command holding() {
         stage.advanced(ready());
         return step(SnapshotGroup.Stage.HOLDING);
@@ -135,7 +135,7 @@ final class GroupSnapshotsTest {
     @Test
     void aGroupHeldByAnEarlierCoordinatorIsAborted() {
         stage.plan(SNAPSHOT, SnapshotGroup.Stage.HOLDING);
-        stage.pass(25); // whether there is room does not matter
+        stage.pass(25); // free space does not matter here
         assertInstanceOf(
                 Command.GiveUpSnapshot.class, Objects.requireNonNull(stage.told().getFirst()));
     }

@@ -20,8 +20,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A disk that hangs, fails nothing and answers nothing: its mirror keeps its promises and answers
- * what needs no disk.
+ * Tests disks that hang without an error. The mirror still renews its read leases and answers
+ * requests that need no disk.
  */
 final class HungDisksTest {
 
@@ -48,7 +48,7 @@ final class HungDisksTest {
         fixture.read(8);
         var next = only(fixture.taken(B), MirrorRequest.Read.class);
         fixture.reply(B, new MirrorReply.Blocks(next.id(), Payload.zeros(1)));
-        fixture.pass(5000); // it may be well again
+        fixture.pass(5000); // it may have recovered
         fixture.read(9);
         only(fixture.taken(A), MirrorRequest.Read.class);
     }
@@ -67,7 +67,7 @@ final class HungDisksTest {
         assertEquals(List.of(601L), fixture.writesTo(A));
     }
 
-    /** What it has to sync may be gigabytes, or its disk may sync no more. */
+    /** The target may have gigabytes to sync, or its disk may hang. */
     @Test
     void aFlushDoesNotWaitForAMirrorThatHasYetToSyncWhatWasCopied() {
         CoordinatorFixture fixture = new CoordinatorFixture(List.of(A), PLENTY, PLENTY);
@@ -100,7 +100,7 @@ final class HungDisksTest {
         only(fixture.taken(B), MirrorRequest.JoinReady.class);
     }
 
-    /** B lacks the last change of the epoch before, and its disk hangs when that is brought. */
+    /** B lacks the previous epoch's last change, and its disk hangs during the roll-forward. */
     @Test
     void aTakeoverExcludesAMirrorThatCannotBeRolledForward() {
         CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY, 8);
@@ -123,7 +123,7 @@ final class HungDisksTest {
         assertEquals(10, activate.firstSeq());
     }
 
-    /** B's last change is nowhere else, so nobody was told that it is there. */
+    /** Only B has its last change, so that change was never acknowledged. */
     @Test
     void aTakeoverExcludesAMirrorThatDoesNotSendItsTail() {
         CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY, 10);

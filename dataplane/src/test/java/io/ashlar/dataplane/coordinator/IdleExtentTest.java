@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An extent that nobody uses costs next to nothing, and promises what it always does. */
+/** An idle extent sends almost no messages, and keeps all guarantees. */
 final class IdleExtentTest {
     private static final long PLENTY = 1L << 40;
 

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A clone has from its origin what no member of its own ever changed. */
+/** A clone reads from its origin the blocks that it has never changed. */
 final class InheritanceTest implements BlockSource {
 
     private static final byte INHERITED = 7;

@@ -15,12 +15,12 @@ import io.ashlar.dataplane.message.MirrorRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** When a mirror that comes back may become a member. */
+/** Tests when a resynced mirror may become a member. */
 final class JoiningTest {
 
     /**
-     * B holds no change from before its copy began, and refuses to give one. Were it a member while
-     * A lacks such a change, the next takeover would take A for one that has lost it (H24).
+     * B cannot replay changes from before its resync. If it were a member while A lacks such a
+     * change, the next takeover would conclude that A has lost it (H24).
      */
     @Test
     void aMirrorJoinsOnceWritesFromBeforeItsResyncAreCommitted() {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.common.id.ServerId;
 import org.junit.jupiter.api.Test;
 
-/** The time that a loop has run, and the silence of servers in that time. */
+/** Tests how a loop's running time and the silence of servers are measured. */
 final class LivenessTest {
 
     private static final long MS = 1_000_000;

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** What a coordinator does when a mirror's device has little room, or none (P8, H15). */
+/** Tests a coordinator when a mirror's device is nearly or completely full (P8, H15). */
 final class LowSpaceTest {
 
     private static final long PLENTY = 1L << 40;
     private static final long LITTLE = 256 << 10;
 
-    /** What a change of one block is counted as. */
+    /** The space that a change of one block is charged. */
     private static final long ONE = 8192;
 
     private final CoordinatorFixture fixture =
@@ -37,7 +37,7 @@ final class LowSpaceTest {
     @Test
     void rejectsAWriteBeforeSequencingAndAcceptsTrims() {
         fixture.room(B, ONE - 1);
-        fixture.pass(300); // it tells of that with its promise
+        fixture.pass(300); // reported with the next read lease
         CoordinatorFixture.Outcome refused = fixture.write(0, 1);
         assertEquals("NO_SPACE", refused.toString());
         assertEquals(List.of(), fixture.writesTo(A));
@@ -60,7 +60,7 @@ final class LowSpaceTest {
         assertEquals(Optional.empty(), fixture.resigned());
     }
 
-    /** Others may be on their way to the same device on the strength of the same number. */
+    /** Other volumes may be writing to the same device, relying on the same figure. */
     @Test
     void limitsBytesInFlightToAFractionOfFreeSpace() {
         for (int i = 0; i < 3; i++) {
@@ -90,7 +90,7 @@ final class LowSpaceTest {
     void onlyTrimsThatDoNotOverlapOvertakeQueuedWrites() {
         fixture.write(10, 1);
         fixture.write(20, 4); // waits
-        fixture.write(30, 1); // there is room for it beside the first, and it waits all the same
+        fixture.write(30, 1); // it would fit beside the first, but waits too
         fixture.trim(20, 1);
         fixture.trim(40, 1);
         assertEquals(List.of(10L, 40L), fixture.writesTo(B));
@@ -100,7 +100,7 @@ final class LowSpaceTest {
         assertEquals(List.of(30L), fixture.writesTo(B));
     }
 
-    // ---- a mirror that comes back ----
+    // ---- resync ----
 
     private static CoordinatorFixture withTarget(long room) {
         CoordinatorFixture fixture = new CoordinatorFixture(List.of(A), PLENTY, room);
@@ -127,7 +127,7 @@ final class LowSpaceTest {
         assertInstanceOf(MirrorRequest.Fence.class, fixture.taken(B).getFirst());
     }
 
-    /** What was trimmed meanwhile may be all that stands between the target and its room. */
+    /** Copying the trims may be all that the target needs to get free space. */
     @Test
     void blocksThatNeedNoSpaceAreCopiedFirst() {
         CoordinatorFixture fixture = withTarget(0);

@@ -15,8 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A client has left changes behind at the coordinator and comes again (P3). What it reads from then
- * on must be what stays, or its cache and its disk would disagree.
+ * A client abandons changes at the coordinator and attaches again (P3). What it reads from then on
+ * must be final, or its cache and its disk would disagree.
  */
 final class ReattachOrderingTest {
 
@@ -53,7 +53,7 @@ final class ReattachOrderingTest {
         return outcome;
     }
 
-    /** Its read may take for ever: all mirrors of its extent may be gone. */
+    /** Its read may never complete, because all mirrors of its extent may be down. */
     @Test
     void aPendingReadModifyWriteDoesNotDelayAnAttach() {
         bytes.write(Blocks.SIZE + 512, new byte[512], false, left);
@@ -87,7 +87,7 @@ final class ReattachOrderingTest {
         assertEquals(List.of(1L, 1L), fixture.writesTo(A));
     }
 
-    /** Its mirrors may have promised a later coordinator, which serves already. */
+    /** Its mirrors may have accepted a later coordinator that is already serving. */
     @Test
     void anAttachWaitsForValidReadLeases() {
         fixture.dies(A);

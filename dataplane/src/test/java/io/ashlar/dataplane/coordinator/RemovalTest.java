@@ -8,14 +8,15 @@ import io.ashlar.metadata.api.Command;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Who may be taken out of the in-sync set, and on whose word. */
+/** Tests which mirrors may be removed from the in-sync set, and on what evidence. */
 final class RemovalTest {
 
     private static final long PLENTY = 1L << 40;
 
     /**
-     * A coordinator that slept takes a mirror for slow whose answer waits to be read. The other may
-     * have lost its device meanwhile: alone in the set it would be the end of the volume.
+     * A paused coordinator considers a mirror slow whose reply has not been read yet. The other
+     * mirror may have lost its device meanwhile, and leaving it alone in the set would lose the
+     * volume.
      */
     @Test
     void afterAPauseNoMirrorIsRemovedUntilAnotherReplies() {
@@ -40,8 +41,8 @@ final class RemovalTest {
     }
 
     /**
-     * A mirror cannot be reached, and the other has just died with its device: it cannot be told
-     * from one that is well, but by asking it. Without the first the volume would be lost.
+     * One mirror is unreachable, and the other has just died with its device. Only a new request
+     * reveals that. Removing the first would lose the volume.
      */
     @Test
     void aRemovalNeedsAReplyNewerThanItsCause() {
@@ -56,7 +57,9 @@ final class RemovalTest {
         assertEquals(List.of(B), removals(fixture).stream().map(r -> r.mirror()).toList());
     }
 
-    /** At every look a write is under way to the other one, which has it a moment later. */
+    /**
+     * At every check a write is in flight to the other mirror, which acknowledges it shortly after.
+     */
     @Test
     void anUnreachableMirrorIsRemovedWhileClientsWrite() {
         CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), PLENTY, PLENTY);

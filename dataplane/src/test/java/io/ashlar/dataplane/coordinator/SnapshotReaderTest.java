@@ -235,7 +235,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         assertTrue(reader.gone());
     }
 
-    /** After an override: whoever reads a clone must not wait for ever. */
+    /** This happens after an override. A reader of a clone must not wait for ever. */
     @Test
     void dataMissingOnAllMirrorsIsReportedAsLost() {
         read(0, 1);
@@ -309,7 +309,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
                 changes(1, 30));
     }
 
-    /** An override went on from change 20: whatever the mark's snapshot had beyond is unknown. */
+    /** An override continued from change 20, so the mark's later changes are unknown. */
     @Test
     void whereAPartOfTheHistoryWasLostAllCountsAsChanged() {
         List<EpochStart> history = List.of(new EpochStart(1, 1), new EpochStart(2, 21));
@@ -324,7 +324,7 @@ final class SnapshotReaderTest implements SnapshotReader.Port {
         assertEquals(4, changes(2, 30).size());
     }
 
-    /** Epochs of long ago are joined: only where something was lost does that matter. */
+    /** Old epochs are merged in the history. That matters only if writes were lost. */
     @Test
     void theFirstEpochsMayBeForgotten() {
         reader.view(Optional.of(view(List.of(SNAPSHOT), 0, List.of(new EpochStart(9, 1)))));

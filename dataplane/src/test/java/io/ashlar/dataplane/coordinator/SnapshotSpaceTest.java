@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot gets its seq when all devices have room for it, and clients go on till then (P8). */
+/** A snapshot gets its seq when all devices have space for it. Clients continue until then (P8). */
 final class SnapshotSpaceTest {
 
     private static final long PLENTY = 1L << 40;
@@ -25,7 +25,7 @@ final class SnapshotSpaceTest {
 
     private final CoordinatorFixture stage = new CoordinatorFixture(List.of(A, B), PLENTY, LITTLE);
 
-    /** What a mirror was sent since, after it has said what a snapshot would take there. */
+    /** Reports a snapshot's cost for a mirror, and returns the requests sent to it afterwards. */
     private List<MirrorRequest> takes(MirrorId mirror, long bytes) {
         MirrorRequest.ListCuts asked = only(stage.taken(mirror), MirrorRequest.ListCuts.class);
         stage.reply(mirror, new MirrorReply.Cuts(asked.id(), List.of(), bytes));
@@ -48,7 +48,7 @@ final class SnapshotSpaceTest {
         stage.taken(A);
         stage.taken(B);
 
-        stage.pass(1000); // space may have come back, and is asked for anew
+        stage.pass(1000); // space may have been freed, so it is queried again
         takes(A, LITTLE + 1);
         takes(B, LITTLE);
         stage.pass(25);

@@ -13,7 +13,7 @@ import io.ashlar.metadata.api.Command;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How a new coordinator comes into service, and with whom. */
+/** Tests how a new coordinator takes over, and which mirrors it keeps. */
 final class TakeoverTest {
 
     @Test
@@ -35,8 +35,8 @@ final class TakeoverTest {
     }
 
     /**
-     * While another is waited for in vain, the one that has answered is lost with its device. Who
-     * was waited for may have everything, and must stay in the set.
+     * While the takeover waits for one mirror, the mirror that answered is lost with its device.
+     * The first may have all the data, and must stay in the set.
      */
     @Test
     void noMirrorIsExcludedUntilAKeptMirrorRepliesAgain() {
@@ -50,8 +50,8 @@ final class TakeoverTest {
     }
 
     /**
-     * A mirror keeps a change until all in-sync mirrors have acknowledged it. So whoever lacks what
-     * another keeps no more has lost writes, though it does not know, and must not go on alone.
+     * A mirror keeps a change until all in-sync mirrors have acknowledged it. So a mirror that
+     * lacks a change which another no longer keeps has lost writes, and must not continue alone.
      */
     @Test
     void aMirrorThatLacksWhatOthersNoLongerKeepIsLeftBehind() {
@@ -66,7 +66,7 @@ final class TakeoverTest {
                 fixture.notes(Note.MirrorLeftBehind.class).getFirst().why());
     }
 
-    /** Nor when the one that holds them is gone for a moment (P6). */
+    /** That also holds while the mirror that has the writes is unreachable (P6). */
     @Test
     void aMirrorThatHasLostWritesWaitsForTheOneThatHasThem() {
         CoordinatorFixture fixture = new CoordinatorFixture(List.of(A, B), 1L << 40, 1L << 40, 5);

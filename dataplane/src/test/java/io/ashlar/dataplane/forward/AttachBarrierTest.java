@@ -10,7 +10,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A client comes to the holder while another server may still send what it had asked for there. */
+/**
+ * A client attaches at the lease holder while another server may still forward its older requests.
+ */
 class AttachBarrierTest {
 
     private final Pair pair = new Pair();
@@ -55,7 +57,7 @@ class AttachBarrierTest {
         assertEquals(Collections.nCopies(Limits.REQUESTS, "flush"), pair.lastAttachment().executed);
     }
 
-    /** The session ends with its last client, which says as much as an answer. */
+    /** The session ends with its last client, which counts as a reply. */
     @Test
     void aServerWhoseOnlyClientLeftLeavesToo() {
         before.onRollCall(before::detach);
@@ -115,7 +117,7 @@ class AttachBarrierTest {
         assertTrue(arrived.result.isPresent());
     }
 
-    /** It would take the question for a broken frame. */
+    /** It would treat the roll call as a malformed frame. */
     @Test
     void aServerOfAnEarlierVersionIsNotAsked() {
         pair.callsRoll = false;

@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A client's attachment over one way after another. */
+/** Tests a client's attachment as it fails over from route to route. */
 class FailoverVolumeTest {
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -29,7 +29,7 @@ class FailoverVolumeTest {
     private final FailoverVolume volume = client(route(first, 5, 0));
 
     FailoverVolumeTest() {
-        channel.freezeTime(); // it passes as the tests say, however slow the machine is
+        channel.freezeTime(); // only the tests advance the time
     }
 
     private ManualVolume manual() {
@@ -95,7 +95,7 @@ class FailoverVolumeTest {
         assertEquals(List.of(), told);
     }
 
-    /** The copy that was asked elsewhere may yet be executed: only its answer counts (H17). */
+    /** The resent copy may still execute, so only its reply counts (H17). */
     @Test
     void repliesFromALostRouteAreDiscarded() {
         Pair.Got<Done> write = written(volume, 1);
@@ -194,7 +194,7 @@ class FailoverVolumeTest {
         assertTrue(second.detached);
     }
 
-    /** It may have gone elsewhere, asked again there, and written something newer. */
+    /** It may have resent the request to another server, and then written newer data. */
     @Test
     void nothingIsResentForAClientThatIsDisconnecting() {
         Pair.Got<Done> write = written(volume, 1);
@@ -218,7 +218,7 @@ class FailoverVolumeTest {
         assertTrue(write.result.isEmpty());
     }
 
-    /** A request that ends every coordinator that it meets must not do so for ever. */
+    /** A request that crashes every coordinator must not be resent for ever. */
     @Test
     void aRequestThatBreaksEveryRouteEndsTheAttachment() {
         Pair.Got<Done> write = written(volume, 1);
@@ -315,7 +315,7 @@ class FailoverVolumeTest {
         }
     }
 
-    /** What it wrote through the server that it had before is not known here. */
+    /** This server does not know what the client wrote through its previous server. */
     @Test
     void anEarlierClientIsToldWhileTheLossIsUnreported() {
         first.lose();
@@ -358,9 +358,8 @@ class FailoverVolumeTest {
     }
 
     /**
-     * A client that writes one value after the other over links that break and epochs that end,
-     * with messages of old links arriving at any later time: what was acknowledged is never
-     * overwritten by anything older (H17).
+     * A client writes successive values while links break, epochs end, and messages of old links
+     * arrive arbitrarily late. An acknowledged value is never overwritten by an older one (H17).
      */
     @Test
     void anAcknowledgedWriteIsNeverFollowedByAnOlderOne() {

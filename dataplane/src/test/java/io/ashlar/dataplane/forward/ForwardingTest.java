@@ -24,7 +24,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Forwarder and holder together, message by message. */
+/** Tests a forwarder and a lease holder together, message by message. */
 class ForwardingTest {
 
     private final Pair pair = new Pair();
@@ -134,7 +134,7 @@ class ForwardingTest {
         assertEquals(Optional.of(ErrorCode.UNAVAILABLE), unsent.failure);
     }
 
-    /** Whoever keeps an account of what is under way has to be told. */
+    /** Callers that count their requests in flight need a reply to each. */
     @Test
     void theLastClientThatLeavesHasNoRequestWithoutAnAnswer() {
         pair.linkUp();
@@ -211,7 +211,7 @@ class ForwardingTest {
         Pair.Link first = pair.linkUp();
         AttachedVolume before = attached();
         before.write(0, new byte[] {1}, false, new Pair.Got<>());
-        pair.linkDownHere(); // with the write under way
+        pair.linkDownHere(); // with the write in flight
         pair.linkUp();
         AttachedVolume after = attached();
         after.write(0, new byte[] {2}, false, new Pair.Got<>());
@@ -229,7 +229,7 @@ class ForwardingTest {
     void aHelloThatComesAfterTheNextOneIsDropped() {
         Pair.Link first = pair.linkUp();
         pair.open();
-        pair.linkDownHere(); // with the hello under way
+        pair.linkDownHere(); // with the hello in flight
         pair.linkUp();
         AttachedVolume after = attached();
         first.deliverToHolder();
@@ -377,7 +377,7 @@ class ForwardingTest {
         pair.lastAttachment().flushes = true;
         openedUntold(true);
         pair.passTime(1);
-        openedUntold(true); // nobody has flushed
+        openedUntold(true); // no client has flushed
         first.flush(new Pair.Got<>());
         pair.settle();
         openedUntold(false);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 
-/** A volume in memory that executes requests when they come and answers when it is told to. */
+/** An in-memory volume that executes requests at once and replies only on command. */
 final class ManualVolume implements AttachedVolume {
 
     final byte[] content;

@@ -22,15 +22,15 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A forwarder and a holder with the network between them in the test's hands: messages lie in two
- * queues until they are delivered, as the bytes of their frames.
+ * A forwarder and a lease holder, with a network that the test controls. Messages wait in two
+ * queues, as encoded frames, until the test delivers them.
  */
 final class Pair {
 
     static final VolumeId VOLUME = new VolumeId(7);
     static final ServerId HOLDER = new ServerId("holder");
 
-    /** One connection; what it carries is lost with it. */
+    /** One connection. Its messages in flight are lost with it. */
     final class Link implements PeerLink<FromPeer> {
 
         final Queue<byte[]> toHolder = new ArrayDeque<>();
@@ -156,16 +156,16 @@ final class Pair {
         return link;
     }
 
-    /** Everything of this epoch is fenced; the holder has the next. */
+    /** Fences this epoch and starts the next one on the lease holder. */
     void endEpoch() {
         epoch++;
         List<ManualVolume> old = List.copyOf(attachments);
         attachments.clear();
-        attachments.add(new ManualVolume(loop, content)); // nobody's, so that there is a last one
+        attachments.add(new ManualVolume(loop, content)); // unused, so that a last one exists
         old.forEach(ManualVolume::lose);
     }
 
-    /** The forwarder notices; the holder not yet. */
+    /** The forwarder notices the break, but the lease holder does not yet. */
     void linkDownHere() {
         up = Optional.empty();
         forwarder.linked(HOLDER, false);
@@ -196,7 +196,7 @@ final class Pair {
         return attachments.getLast();
     }
 
-    /** A reply, once it is there. */
+    /** Records a reply. */
     static final class Got<T> implements Reply<T> {
 
         Optional<T> result = Optional.empty();

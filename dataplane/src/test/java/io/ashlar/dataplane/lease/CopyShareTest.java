@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CopyShareTest {
 
-    /** A coordinator begins with its share: without one no volume would be taken over. */
+    /** A coordinator needs a usable share at its start, or no volume could be taken over. */
     @Test
     void theSmallestShareOfTheSmallestBudgetIsUsable() {
         CopyShare share = new CopyShare(256 << 20);

@@ -15,7 +15,7 @@ class RateLimitTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    /** How many requests a client gets executed that keeps so many under way. */
+    /** The number of requests that a client completes at this queue depth. */
     private static long asked(RateLimit limit, int underWay, int bytes, long until) {
         PriorityQueue<Long> free = new PriorityQueue<>();
         Random random = new Random(underWay);
@@ -25,7 +25,7 @@ class RateLimitTest {
         long asked = 0;
         long restUntil = 0;
         while (restUntil < until) {
-            long late = random.nextInt(2_000_000); // as timers are
+            long late = random.nextInt(2_000_000); // timer jitter
             long now = Math.max(free.remove(), restUntil + late);
             restUntil = now + Math.max(0, limit.charge(bytes, now));
             free.add(now + 50_000 + random.nextInt(3_000_000));
@@ -39,7 +39,7 @@ class RateLimitTest {
     void theLimitHoldsAtAnyQueueDepth(int underWay) {
         RateLimit limit = new RateLimit(new VolumeLimits(250, 0, Duration.ZERO), 0);
         assertEquals(2500.0, (double) asked(limit, underWay, 4096, 10 * SECOND), 50);
-        // With one request at a time, the rest goes on answering it.
+        // At queue depth 1, part of each delay is spent on answering the request.
         double throttledNanos = (double) limit.throttledNanos() / SECOND;
         assertTrue(throttledNanos > 7 && throttledNanos < 10.1, throttledNanos + " of 10 s");
     }
@@ -62,7 +62,7 @@ class RateLimitTest {
         assertEquals(SECOND / 100, limit.charge(4096, now));
     }
 
-    /** It crosses to another server in as many pieces. */
+    /** It is forwarded to another server in that many pieces. */
     @Test
     void aLongRequestCountsAsSeveral() {
         RateLimit limit = new RateLimit(new VolumeLimits(100, 0, Duration.ZERO), 0);

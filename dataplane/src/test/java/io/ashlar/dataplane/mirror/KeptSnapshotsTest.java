@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What the tables list is told to the devices that need to know, and to no other. */
+/** The list of snapshots reaches only the devices that need it. */
 final class KeptSnapshotsTest implements MirrorPort {
 
     private static final VolumeId VOLUME = new VolumeId(2);

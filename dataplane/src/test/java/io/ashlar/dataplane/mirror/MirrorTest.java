@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two holders of one epoch: that there are never two is the metadata group's word, which it cannot
- * keep when most of its peers are lost for ever.
+ * Tests two lease holders of one epoch. The metadata group normally prevents that, but cannot after
+ * a majority of its peers is permanently lost.
  */
 final class MirrorTest implements MirrorPort {
 
@@ -58,7 +58,7 @@ final class MirrorTest implements MirrorPort {
         return SessionNumber.before(Optional.of(new Holder(new ServerId("s"), nonce))) + 1;
     }
 
-    /** What a coordinator hears, whose link has the number of its session. */
+    /** Returns the reply to a coordinator whose link id equals its session number. */
     private MirrorReply ask(long epoch, long conn, MirrorRequest request) {
         mirror.received(conn, new ToMirror(ID, epoch, conn, request));
         return Optional.ofNullable(heard.remove(conn)).orElseThrow();

@@ -6,14 +6,14 @@ import io.ashlar.dataplane.volume.Reply;
 import java.util.Optional;
 
 /**
- * Once faults are over, every server finds a route to every volume. The run's clients would not
- * notice one that does not: they try the next.
+ * Checks that every server finds a route to every volume once the faults have ended. The simulated
+ * clients would not notice a server that fails to, because they try the next one.
  */
 final class AnyServerServes {
 
     private static final String NAME = "any server serves";
 
-    /** Longer than a search may take. */
+    /** Longer than the timeout of a route search. */
     private static final long BOUND = Nanos.seconds(10);
 
     private final World world;

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
-/** One try of a client's operation over one connection. */
+/** One attempt of a client's operation, over one connection. */
 final class Attempt {
 
     private final Client client;
@@ -9,9 +9,9 @@ final class Attempt {
     private long repliedAt;
 
     /**
-     * A try.
+     * Creates an attempt.
      *
-     * @param entry where the history keeps the operation; the same for every try of a change
+     * @param entry the operation's entry in the history, shared by all attempts of a change
      */
     Attempt(Client client, Op op, History.Entry entry) {
         this.client = client;

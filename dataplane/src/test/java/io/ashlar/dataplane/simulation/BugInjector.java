@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Where a protocol bug can be planted: between the code under test and its world. As it stands it
- * passes everything on; a planted bug overrides what it spoils.
+ * The interception points at which a protocol bug can be planted, between the code under test and
+ * its environment. The defaults pass everything through; a planted bug overrides some of them.
  */
 interface BugInjector {
 
@@ -36,32 +36,32 @@ interface BugInjector {
         return drawn;
     }
 
-    /** What a starting process stores of its device's generation. */
+    /** The device generation that a starting process stores. */
     default StoredGeneration stores(StoredGeneration next) {
         return next;
     }
 
-    /** A clone, or the process that it replaced, registers. */
+    /** A cloned machine, or the process that it replaced, registers. */
     default Command.RegisterServer registers(Command.RegisterServer command) {
         return command;
     }
 
-    /** What recovery says of a mirror. */
+    /** The state that recovery reports for a mirror. */
     default StoredMirror recovered(StoredMirror stored) {
         return stored;
     }
 
-    /** A coordinator sends. */
+    /** A coordinator sends a message. */
     default void send(CoordinatorEpoch from, Link link, ToMirror message) {
         link.send(message);
     }
 
-    /** A coordinator's message has come to a process that holds mirrors. */
+    /** A coordinator's message arrives at a process with mirrors. */
     default void arrive(ServerProcess at, long link, ToMirror message) {
         at.received(link, message);
     }
 
-    /** A mirror's answer has come to its coordinator. */
+    /** A mirror's reply arrives at its coordinator. */
     default void deliver(CoordinatorEpoch to, FromMirror message) {
         to.received(message);
     }
@@ -71,7 +71,7 @@ interface BugInjector {
         link.reply(reply);
     }
 
-    /** Who a holder takes the process at the other end of a link for. */
+    /** The identity that a lease holder sees for the process at the other end of a link. */
     default Identity identity(ForwardLink link, Identity said) {
         return said;
     }
@@ -81,37 +81,37 @@ interface BugInjector {
         link.ask(message);
     }
 
-    /** A forwarded request has come to the process that holds the lease. */
+    /** A forwarded request arrives at the lease holder. */
     default void forwarded(FrontEnd at, ForwardLink link, ToHolder message) {
         at.hostedSessions().received(link, message);
     }
 
-    /** The answer to a forwarded request has come back. */
+    /** The reply to a forwarded request arrives. */
     default void returned(FrontEnd at, ServerId holder, FromHolder message) {
         at.forwarder().received(holder, message);
     }
 
-    /** A client has opened a volume, and may have had it open at another process until now. */
+    /** A client attaches, perhaps after using another process. */
     default void arrive(FailoverVolume at, Reply<Done> reply) {
         at.arrive(reply);
     }
 
-    /** A client's connection goes over another way from now on. */
+    /** A client's connection switches to another route. */
     default Route route(ClientConnection to, Route found) {
         return found;
     }
 
-    /** A mirror asks its device. */
+    /** A mirror submits a request to its device. */
     default void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
         from.process().server().device().submit(from.id(), request, answer);
     }
 
-    /** Whether a coordinator copies what its volume inherits, now that the origin is to go. */
+    /** Whether a coordinator copies its clone's inherited blocks, now that this is due. */
     default boolean copiesOrigin(CoordinatorEpoch by) {
         return true;
     }
 
-    /** A process gives a lease back. */
+    /** A process releases a lease. */
     default void release(RetriedCommand retriedCommand, Consumer<Answer> answer) {
         retriedCommand.begin();
     }
@@ -137,15 +137,15 @@ interface BugInjector {
         return members;
     }
 
-    /** Whether all coordinators of several volumes are as far with a snapshot as one of them. */
+    /** Whether all coordinators of a group snapshot have reached a stage. */
     default boolean reached(List<SnapshotRow> group, SnapshotGroup.Stage stage) {
         return SnapshotGroup.reached(group, stage);
     }
 
-    /** A coordinator is about to hear that they are. */
+    /** A coordinator is about to be told that all have reached its stage. */
     default void advanced(CoordinatorEpoch to, Command.AdvanceSnapshot step) {}
 
-    /** A coordinator gives a snapshot of several volumes up. */
+    /** A coordinator aborts a group snapshot. */
     default void giveUp(Command.GiveUpSnapshot snapshot, RetriedCommand retriedCommand) {
         retriedCommand.begin();
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.ashlar.metadata.model.ExtentRow;
 import org.junit.jupiter.api.Test;
 
-/** Whole clusters whose servers are only late: no in-sync set changes. */
+/** Simulates clusters whose servers are only slow, and checks that no in-sync set changes. */
 final class BusyServersTest {
 
     private static final int SEEDS = 20;
@@ -41,7 +41,7 @@ final class BusyServersTest {
         assertTrue(world.completions() > 0, "nothing was answered in seed " + world.seed());
     }
 
-    /** Samples often, because a mirror that has left is soon back. */
+    /** Samples often, because a removed mirror rejoins quickly. */
     private static void runInSync(World world, long nanos) {
         EventQueue eventQueue = world.eventQueue();
         long until = eventQueue.now() + nanos;

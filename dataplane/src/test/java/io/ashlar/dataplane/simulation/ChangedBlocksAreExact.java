@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a revert and an incremental backup rely on: whoever writes back what has changed since a
- * snapshot has what the volume was then. Read as a client reads it, when all is quiet.
+ * Checks the property that reverts and incremental backups rely on: every block that differs
+ * between two snapshots is listed as changed. It reads like a client, once the cluster is quiet.
  */
 final class ChangedBlocksAreExact {
 
@@ -35,7 +35,7 @@ final class ChangedBlocksAreExact {
         this.world = world;
     }
 
-    /** Of each volume that has two snapshots: from its newest to its oldest, and to the next. */
+    /** Compares each volume's newest snapshot with its oldest and its second newest. */
     void check() {
         for (Volume volume : world.volumes()) {
             VolumeView view = view(volume);
@@ -55,7 +55,7 @@ final class ChangedBlocksAreExact {
         return ((Answer.Volume) answer).view();
     }
 
-    /** An override may have ended a snapshot in its extent. */
+    /** An override may have destroyed a snapshot in its extent. */
     private boolean overridden(Volume volume) {
         return world.history().cuts().stream()
                 .anyMatch(cut ->
@@ -77,7 +77,7 @@ final class ChangedBlocksAreExact {
         }
     }
 
-    /** The checksum of each block. As a backup does, it reads only where data is: most is holes. */
+    /** Returns each block's checksum. Like a backup, it skips holes, which are the majority. */
     private int[] read(Volume volume, VolumeView view, SnapshotRow snapshot) {
         int blocks = (int) Blocks.covering(volume.bytes());
         Asking<byte[]> survey = (reader, done) -> reader.survey(0, blocks, reply(done));

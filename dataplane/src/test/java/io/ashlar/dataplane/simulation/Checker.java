@@ -11,8 +11,9 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentRow;
 
 /**
- * What a checker can see of a run: everything that happens, and never a word of the code under
- * test's own opinion of it. A checker overrides what it needs and throws {@link Violation}.
+ * The events of a run that a checker can observe. A checker judges by these events, not by the
+ * opinion of the code under test. It overrides the methods that it needs and throws {@link
+ * Violation}.
  */
 interface Checker {
 
@@ -22,19 +23,19 @@ interface Checker {
     /** A member change was applied by the metadata group. */
     default void changed(Command.MemberChange change, ExtentRow before, ExtentRow after) {}
 
-    /** An operator has decided who goes on (P6). */
+    /** An operator's override has chosen the surviving mirror (P6). */
     default void overridden(ExtentRow row) {}
 
     /** A coordinator hands a message to the network. */
     default void sent(CoordinatorEpoch coordinatorEpoch, ServerId server, ToMirror message) {}
 
-    /** A coordinator reports something. */
+    /** A coordinator reports an event. */
     default void noted(CoordinatorEpoch coordinatorEpoch, Note note) {}
 
     /** A coordinator has stepped down. */
     default void resigned(CoordinatorEpoch coordinatorEpoch) {}
 
-    /** A device is about to replace a mirror's standing. */
+    /** A device is about to replace a mirror's persistent state. */
     default void persisted(ModelMirror mirror, Standing next) {}
 
     /** A device is about to append a record that continues the journal. */
@@ -43,36 +44,36 @@ interface Checker {
     /** A device has appended a record. */
     default void appended(ModelMirror mirror, JournalRecord record) {}
 
-    /** A device is asked for changes from a seq on that it does not keep any more. */
+    /** A device is asked for changes that it no longer keeps. */
     default void forgotten(ModelMirror mirror, long from) {}
 
     /** A device is about to drop a mirror. */
     default void dropped(ModelMirror mirror) {}
 
-    /** A request of a client has come to the process that it is connected to. */
+    /** A client's request has arrived at the process that it is connected to. */
     default void asked(Attempt attempt, long connection) {}
 
-    /** A coordinator has answered whatever it was asked for. */
+    /** A coordinator has answered a request of any kind. */
     default void served(CoordinatorEpoch coordinatorEpoch) {}
 
-    /** A coordinator has done a write for whoever asked for it. */
+    /** A coordinator has completed a write. */
     default void executed(CoordinatorEpoch coordinatorEpoch, Op.Write write) {}
 
-    /** A coordinator has done a flush that it was asked for at tick {@code begun}. */
+    /** A coordinator has completed a flush that it received at tick {@code begun}. */
     default void flushed(CoordinatorEpoch coordinatorEpoch, long begun) {}
 
-    /** The answer to a client, from the coordinator of an epoch, leaves for the client. */
+    /** A reply from the coordinator of an epoch is being sent to a client. */
     default void answered(long epoch, Attempt attempt, Result result) {}
 
-    /** A client has got the answer to what it asked. */
+    /** A client has received a reply. */
     default void completed(Client client, Attempt attempt, Result result) {}
 
-    /** An extent goes on although writes may be lost. */
+    /** An extent had a lossy activation. */
     default void lost(ExtentId extent) {}
 
     /** Time has passed since the last sample. */
     default void sampled() {}
 
-    /** All faults are over, the clients have stopped, and nothing is under way. */
+    /** All faults have ended, the clients have stopped, and nothing is in flight. */
     default void quiet() {}
 }

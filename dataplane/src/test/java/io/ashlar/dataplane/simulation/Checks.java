@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** All checkers of a run, as one; each hears of the events for which it has a method. */
+/** Dispatches each event to those checkers of a run that override its method. */
 final class Checks implements Checker {
 
     /** The events of each checker, by the names of the methods of {@link Checker}. */

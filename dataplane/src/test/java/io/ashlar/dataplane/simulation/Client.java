@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A client with one connection and several requests under way. When the connection is lost it tries
- * the servers in turn, and sends changes without an answer again.
+ * A simulated client with one connection and several requests in flight. When the connection is
+ * lost, it tries the servers in turn and resends its unanswered changes.
  */
 final class Client {
 
@@ -41,7 +41,7 @@ final class Client {
         return number;
     }
 
-    /** The connection over which it can ask. */
+    /** The connection, if the client is attached. */
     Optional<ClientConnection> clientConnection() {
         return attached ? clientConnection : Optional.empty();
     }
@@ -58,7 +58,7 @@ final class Client {
         return stopped;
     }
 
-    /** Finishes what is under way and begins nothing more. */
+    /** Completes the requests in flight and starts no new ones. */
     void stop() {
         stopped = true;
     }
@@ -125,17 +125,17 @@ final class Client {
         }
     }
 
-    /** It will not ask for this again, and it has no answer. */
+    /** Records an unanswered attempt that will not be retried. */
     void gaveUp(Attempt attempt) {
         givenUp.add(attempt);
     }
 
-    /** The process that a client was attached to is no more; the client hears of it soon. */
+    /** The client's server process has ended. The client notices after a delay. */
     void died(ServerProcess ended) {
         clientConnection.filter(v -> v.process() == ended).ifPresent(this::lost);
     }
 
-    /** The connection is closed by the server; the client hears of it soon. */
+    /** The server has closed the connection. The client notices after a delay. */
     void lost(ClientConnection ended) {
         world.eventQueue()
                 .after(
@@ -147,7 +147,7 @@ final class Client {
                         });
     }
 
-    /** Drops the connection and looks for another. */
+    /** Drops the connection and opens another. */
     void reconnect() {
         if (rng.oneIn(2)) {
             nextServer = rng.below(world.servers().size());

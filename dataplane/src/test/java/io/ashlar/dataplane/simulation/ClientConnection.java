@@ -9,13 +9,12 @@ import io.ashlar.dataplane.volume.Reply;
 import java.util.Optional;
 
 /**
- * A client's connection to one process, over which it has a volume open, wherever that is
- * coordinated. When the client closes it, what it had sent may still be read and executed, until
- * the process comes to the close or looks for it.
+ * A client's connection to one server process, with a volume attached. After the client closes it,
+ * requests already sent may still be executed, until the process reads the close or checks for it.
  */
 final class ClientConnection {
 
-    /** For a busy process to come to a closed connection, and to what lies there unread. */
+    /** How long a busy process may take to read from a closed connection. */
     private static final long UNNOTICED = Nanos.millis(400);
 
     private final Client client;
@@ -31,9 +30,9 @@ final class ClientConnection {
     private boolean left;
 
     /**
-     * A connection that has just been made.
+     * Creates a new connection.
      *
-     * @param number which of the client's
+     * @param number counts the client's connections
      */
     ClientConnection(Client client, long number, FrontEnd at, Volume volume) {
         this.client = client;
@@ -60,17 +59,17 @@ final class ClientConnection {
         return volume;
     }
 
-    /** Open at the process, which may not have noticed yet that the client has closed it. */
+    /** The attachment at the server, which may not have noticed a close yet. */
     Optional<FailoverVolume> open() {
         return left ? Optional.empty() : open;
     }
 
-    /** The epoch under which what is answered now was executed. */
+    /** The epoch of the current route. */
     long epoch() {
         return epoch;
     }
 
-    /** Opens the volume; {@code then} hears whether that was possible. */
+    /** Attaches the volume. {@code then} runs on success and on failure. */
     void begin(Runnable then) {
         guide.find(Optional.empty(), Reply.of(route -> opened(route, then), (_, _) -> then.run()));
     }
@@ -119,8 +118,8 @@ final class ClientConnection {
     }
 
     /**
-     * The client is gone. The process can see that from now on, and notices it by itself when it
-     * has read what the client had sent before.
+     * Closes the client's end. The server can detect that at once, and otherwise notices it after
+     * reading the earlier requests.
      */
     void close() {
         if (!closed) {
@@ -129,7 +128,7 @@ final class ClientConnection {
         }
     }
 
-    /** A request has come to the process's machine. */
+    /** A request has arrived at the server's machine. */
     void arrived(Runnable read) {
         at.process().after(closed ? aWhile() : 0, read);
     }

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.simulation;
 
-/** No client stays attached to an epoch that is over: it would wait for ever. */
+/** Checks that no client stays attached to an ended epoch, where it would wait for ever. */
 final class ClientsAreDetached implements Checker {
 
-    /** A handover keeps clients for 1.5 s at most. */
+    /** A handover holds clients for at most 1.5 s. */
     private static final long BOUND = Nanos.seconds(2);
 
     @Override

@@ -9,19 +9,19 @@ import io.ashlar.dataplane.message.ToMirror;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Bugs of clones. */
+/** Planted bugs in clones. */
 final class CloneBugs {
 
     private CloneBugs() {}
 
-    /** After a takeover nobody asks what the volume has changed before. */
+    /** After a takeover, the clone's previously changed blocks are not listed. */
     static final class NoList implements BugInjector {
 
         private record Asked(CoordinatorEpoch by, MirrorId mirror) {}
 
         private final Map<Asked, Long> first = new HashMap<>();
 
-        /** The first that a coordinator asks is for this; what it asks later is for resyncs. */
+        /** A coordinator's first list request is for the clone. Later ones are for resyncs. */
         @Override
         public void send(CoordinatorEpoch from, Link link, ToMirror message) {
             if (message.request() instanceof MirrorRequest.ListChanged(long id, long _)
@@ -49,7 +49,7 @@ final class CloneBugs {
         }
     }
 
-    /** The origin goes before everything is copied. */
+    /** The origin is released before everything is copied. */
     static final class LeftEarly implements BugInjector {
         @Override
         public boolean copiesOrigin(CoordinatorEpoch by) {

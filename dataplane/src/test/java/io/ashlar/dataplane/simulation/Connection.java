@@ -1,13 +1,13 @@
 package io.ashlar.dataplane.simulation;
 
 /**
- * A connection between two processes. Each end learns of its break in its own time: after one end
- * has given up, the other still receives some of what was under way, perhaps after a newer
- * connection has begun.
+ * A simulated TCP connection between two processes. Each end notices a break at its own time. After
+ * one end has given up, the other still receives some messages in flight, perhaps after a newer
+ * connection has opened.
  */
 final class Connection {
 
-    /** What one end does when it learns that the connection is no more. */
+    /** The callback of one end when it notices the break. */
     interface End {
         void broke();
     }
@@ -26,9 +26,9 @@ final class Connection {
     private boolean over;
 
     /**
-     * A connection that {@code near} has made to {@code far}.
+     * Creates a connection from {@code near} to {@code far}.
      *
-     * @param network draws its delays, knows who is cut off
+     * @param network supplies the delays and partitions
      */
     Connection(
             ServerProcess near,
@@ -66,7 +66,7 @@ final class Connection {
                 || (near.server() == to && far.server() == from);
     }
 
-    /** Carries to the far end. */
+    /** Sends to the far end. */
     void there(Runnable arrival) {
         there.send(
                 network.delay(near.server(), far.server()),
@@ -78,7 +78,7 @@ final class Connection {
                         }));
     }
 
-    /** Carries to the near end. */
+    /** Sends to the near end. */
     void back(Runnable arrival) {
         back.send(
                 network.delay(far.server(), near.server()),
@@ -122,14 +122,14 @@ final class Connection {
         eventQueue.at(later + 1, () -> network.gone(this));
     }
 
-    /** Nothing more arrives at the far end for so long. */
+    /** Stalls delivery to the far end for this long. */
     void hesitate(long nanos) {
         there.stallUntil(eventQueue.now() + nanos);
     }
 
     /**
-     * Breaks it for the near end; what is under way there arrives late, perhaps behind what a newer
-     * connection carries.
+     * Breaks it for the near end. Messages in flight arrive late, perhaps after those of a newer
+     * connection.
      */
     void breakLate() {
         if (over || local()) {
@@ -151,7 +151,7 @@ final class Connection {
                 });
     }
 
-    /** The far process is no more: a closed socket tells at once, a dead machine does not. */
+    /** The far process has ended. A closed socket is noticed at once, a dead machine later. */
     void farDied(boolean silently) {
         if (over) {
             return;
@@ -167,7 +167,7 @@ final class Connection {
         network.gone(this);
     }
 
-    /** The near end is done with it: what it has sent may still arrive. */
+    /** Closes the near end. Messages that it has sent may still arrive. */
     void letGo() {
         nearHasIt = false;
         if (!over) {

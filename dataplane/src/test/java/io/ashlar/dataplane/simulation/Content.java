@@ -6,9 +6,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * What clients write: units of half a block, each with the writer's stamp at its head and tail. A
- * unit is the register of the linearizability check; writes of an odd unit need a read-modify-write
- * of its block.
+ * The data that clients write: units of half a block, each with the write's stamp at both ends. A
+ * unit is one register of the linearizability check. Writing a single unit needs a
+ * read-modify-write of its block.
  */
 final class Content {
 
@@ -20,7 +20,7 @@ final class Content {
     /** The stamp of zeros. */
     static final long ZERO = 0;
 
-    /** The stamp of every unit of an origin: no writer's. */
+    /** The stamp of every unit of an origin. No write uses it. */
     static final long INHERITED = 1L << 60;
 
     private static final VarHandle LONGS =

@@ -13,14 +13,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Bugs of a coordinator. */
+/** Planted bugs in coordinators. */
 final class CoordinatorBugs {
 
     private static final long ROOM = 1L << 40;
 
     private CoordinatorBugs() {}
 
-    /** The coordinator hears an answer that nobody gave. */
+    /** Delivers a forged reply to the coordinator. */
     private static void forge(CoordinatorEpoch to, ToMirror asked, long delay, MirrorReply reply) {
         to.process()
                 .after(
@@ -49,7 +49,7 @@ final class CoordinatorBugs {
         @Override
         public void send(CoordinatorEpoch from, Link link, ToMirror message) {
             if (message.request() instanceof MirrorRequest.Ask ask) {
-                // Only the promise is none: what the device has room for is told as it is.
+                // Only the read lease is forged. The free space is reported correctly.
                 long room = from.world().deviceOf(message.mirror()).roomBytes();
                 forge(from, message, Nanos.micros(1), new MirrorReply.Promised(ask.id(), room));
             } else {
@@ -71,7 +71,7 @@ final class CoordinatorBugs {
             link.send(message);
         }
 
-        /** What holds of one mirror is taken to hold of the others of its extent. */
+        /** Copies one mirror's reply to the other in-sync mirrors of its extent. */
         void spread(CoordinatorEpoch to, FromMirror message) {
             ExtentId extent = to.world().extentOf(message.mirror());
             for (Map.Entry<Place, ToMirror> entry : List.copyOf(newest.entrySet())) {
@@ -105,7 +105,7 @@ final class CoordinatorBugs {
         }
     }
 
-    /** A laggard's last position is taken for the highest that was heard. */
+    /** A lagging mirror appears to be at the highest position reported so far. */
     static final class NoRoll implements BugInjector {
 
         private record Key(CoordinatorEpoch coordinatorEpoch, ExtentId extent) {}

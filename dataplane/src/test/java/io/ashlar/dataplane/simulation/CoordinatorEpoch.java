@@ -10,7 +10,7 @@ import io.ashlar.metadata.api.Command;
 import java.util.HashSet;
 import java.util.Set;
 
-/** An epoch at a process, as checkers, faults and planted bugs see it. */
+/** One epoch of a coordinator in a process, as seen by checkers, faults and planted bugs. */
 final class CoordinatorEpoch {
 
     private final ServerProcess process;
@@ -61,7 +61,7 @@ final class CoordinatorEpoch {
         return over;
     }
 
-    /** Those whose clients have neither left nor been told of the end. */
+    /** The attachments that are neither detached nor lost. */
     Set<AttachedVolume> attachments() {
         return attachments;
     }
@@ -70,12 +70,12 @@ final class CoordinatorEpoch {
         over = true;
     }
 
-    /** Its process gets the answer of a mirror. */
+    /** Delivers a mirror's reply to its process. */
     void received(FromMirror message) {
         process.frontEnd().leases().received(message);
     }
 
-    /** Its coordinator gets an answer that the metadata group has not given. */
+    /** Delivers a forged answer of the metadata group to its coordinator. */
     void changed(Command.MemberChange change, Answer.MemberResult result) {
         if (!over) {
             coordinator().changed(change, result);

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
-/** A server's monotonic clock: its own origin, and a rate that wanders about the true one. */
+/** A server's monotonic clock, with its own offset and a rate that drifts around real time. */
 final class DriftingClock {
 
     private static final double MILLIONTH = 1e-6;
@@ -19,14 +19,14 @@ final class DriftingClock {
         return reading + (long) ((eventQueue.now() - setAt) * rate);
     }
 
-    /** From now on the clock gains so many millionths. */
+    /** Sets the drift, in parts per million. */
     void gain(long millionths) {
         reading = now();
         setAt = eventQueue.now();
         rate = 1 + millionths * MILLIONTH;
     }
 
-    /** How long it takes in truth until this clock shows {@code local}. */
+    /** The real time until this clock shows {@code local}. */
     long until(long local) {
         return Math.max(0, (long) ((local - now()) / rate) + 1);
     }

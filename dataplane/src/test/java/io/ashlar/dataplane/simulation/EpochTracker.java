@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Follows the epochs of one process for the checkers, and gives each its ticks. */
+/** Tracks the epochs of one process for the checkers, and ticks each of them. */
 final class EpochTracker implements LeaseWatcher {
 
     private final ServerProcess process;
@@ -25,12 +25,12 @@ final class EpochTracker implements LeaseWatcher {
         this.world = process.server().world();
     }
 
-    /** Those that have not stepped down. */
+    /** The epochs that have not stepped down. */
     List<CoordinatorEpoch> running() {
         return running;
     }
 
-    /** Of a volume that was coordinated here; it may be over. */
+    /** The latest epoch of a volume that was coordinated here. It may have ended. */
     CoordinatorEpoch latest(VolumeId volume) {
         return Objects.requireNonNull(latest.get(volume));
     }
@@ -81,7 +81,7 @@ final class EpochTracker implements LeaseWatcher {
         world.trace().add(process.server().id().name(), snapshot);
     }
 
-    /** A server would go on with the next epoch; a run ends here. */
+    /** A real server would continue with the next epoch, but a simulation fails. */
     @Override
     public void broke(ServedEpoch epoch, Throwable cause) {
         throw cause instanceof RuntimeException thrown ? thrown : new IllegalStateException(cause);

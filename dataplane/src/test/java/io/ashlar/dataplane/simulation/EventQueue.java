@@ -3,11 +3,11 @@ package io.ashlar.dataplane.simulation;
 import java.util.Arrays;
 
 /**
- * Virtual time and what is yet to happen in it. Two things at the same instant happen in the order
- * in which they were planned.
+ * Virtual time and the scheduled events. Events at the same instant run in the order in which they
+ * were scheduled.
  *
- * <p>A binary heap in arrays: a run plans and does some hundred thousand things, and comparing
- * objects was a tenth of its time.
+ * <p>It is a binary heap in primitive arrays, because a run has several hundred thousand events,
+ * and comparing objects took a tenth of its time.
  */
 final class EventQueue {
 
@@ -19,12 +19,12 @@ final class EventQueue {
     private long planned;
     private long steps;
 
-    /** True time, in nanoseconds since the start. */
+    /** The real time of the simulation, in nanoseconds since the start. */
     long now() {
         return now;
     }
 
-    /** How many things have happened. */
+    /** The number of events that have run. */
     long steps() {
         return steps;
     }
@@ -37,7 +37,7 @@ final class EventQueue {
         }
         long due = Math.max(time, now);
         int place = size++;
-        while (place > 0 && due < times[(place - 1) / 2]) { // who comes later waits behind equals
+        while (place > 0 && due < times[(place - 1) / 2]) { // stays behind equal times
             move((place - 1) / 2, place);
             place = (place - 1) / 2;
         }
@@ -48,7 +48,7 @@ final class EventQueue {
         at(now + delay, action);
     }
 
-    /** Lets happen what is planned up to {@code until}. */
+    /** Runs the events that are scheduled up to {@code until}. */
     void runUntil(long until) {
         while (size > 0 && times[0] <= until) {
             now = times[0];
@@ -96,6 +96,6 @@ final class EventQueue {
         actions[place] = action;
     }
 
-    /** In the place of what has happened, which is not to be kept. */
+    /** Replaces an event that has run, so that it can be garbage collected. */
     private static void nothing() {}
 }

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
-/** What the nemesis does. */
+/** The faults that the nemesis can inject. */
 enum Fault {
     CRASH,
     AMBUSH,

@@ -8,7 +8,7 @@ import io.ashlar.dataplane.net.PeerLink;
 import io.ashlar.dataplane.net.wire.Identity;
 import io.netty.channel.EventLoop;
 
-/** The link over which a process forwards to another, as the holder sees it. */
+/** The link over which one process forwards to another, as the lease holder sees it. */
 final class ForwardLink implements PeerLink<FromPeer> {
 
     private final FrontEnd forwarder;
@@ -16,7 +16,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
     private final Connection cable;
     private final Link toMirrors;
 
-    /** On the connection that also carries what coordinators say to mirrors. */
+    /** Shares the connection that carries the messages between coordinators and mirrors. */
     ForwardLink(FrontEnd forwarder, Link toMirrors) {
         this.forwarder = forwarder;
         this.holder = toMirrors.mirrors().frontEnd();
@@ -28,7 +28,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
         return toMirrors;
     }
 
-    /** The forwarding process asks. */
+    /** Sends a request from the forwarding process. */
     void ask(ToHolder message) {
         cable.there(() -> {
             trace(holder, message);
@@ -49,12 +49,12 @@ final class ForwardLink implements PeerLink<FromPeer> {
         at.world().trace().add("to " + at.process().server(), message);
     }
 
-    /** Who it is that forwards. */
+    /** The identity of the forwarding process. */
     Identity forwarder() {
         return forwarder.process().identity();
     }
 
-    /** To whom. */
+    /** The server to which it forwards. */
     ServerId holder() {
         return holder.process().server().id();
     }
@@ -63,7 +63,7 @@ final class ForwardLink implements PeerLink<FromPeer> {
         return forwarder.world().injector();
     }
 
-    /** The forwarding process is no more. */
+    /** The forwarding process has ended. */
     void letGo() {
         cable.letGo();
     }

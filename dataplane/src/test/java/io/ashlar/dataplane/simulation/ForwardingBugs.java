@@ -16,12 +16,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Bugs between a process that forwards and the one that holds the lease. */
+/** Planted bugs in forwarding. */
 final class ForwardingBugs {
 
     private ForwardingBugs() {}
 
-    /** Sessions on different links have nothing to do with each other. */
+    /** Sessions on different links are treated as unrelated. */
     static final class OlderSession implements BugInjector {
 
         private final Map<ForwardLink, Long> nonces = new HashMap<>();
@@ -80,7 +80,7 @@ final class ForwardingBugs {
         }
     }
 
-    /** The client is answered when its write is on the way. */
+    /** The client is answered as soon as its write is sent. */
     static final class AnsweredWhenSent implements BugInjector {
         @Override
         public void forward(FrontEnd from, ForwardLink link, ToHolder message) {
@@ -97,7 +97,7 @@ final class ForwardingBugs {
         }
     }
 
-    /** Who has come writes at once, whatever is on the way from where it was before. */
+    /** A new client writes at once, although its older requests may still be in flight. */
     static final class NoRollCall implements BugInjector {
         @Override
         public void arrive(FailoverVolume at, Reply<Done> reply) {
@@ -105,7 +105,7 @@ final class ForwardingBugs {
         }
     }
 
-    /** What the holder says of losses does not get through. */
+    /** The lease holder's loss information is dropped. */
     static final class NoLosses implements BugInjector {
         @Override
         public void returned(FrontEnd at, ServerId holder, FromHolder message) {
@@ -121,7 +121,7 @@ final class ForwardingBugs {
         }
     }
 
-    /** Of the clients of one process only the first that comes back is told. */
+    /** Only the first client that returns to a process is told of a loss. */
     static final class FirstClientTold implements BugInjector {
 
         private record Loss(FrontEnd at, Volume volume, long losses) {}

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
-/** Bugs in what mirrors tell of their devices' room. */
+/** Planted bugs in the free space that mirrors report. */
 final class FreeSpaceBugs {
 
     private FreeSpaceBugs() {}
@@ -28,7 +28,7 @@ final class FreeSpaceBugs {
         link.reply(new FromMirror(reply.mirror(), reply.epoch(), reply.conn(), instead));
     }
 
-    /** What others filled or freed since its own last append is not noticed. */
+    /** Space that other mirrors used or freed since this mirror's last append is ignored. */
     static final class Own implements BugInjector {
 
         private final Map<MirrorId, Long> told = new HashMap<>();
@@ -42,7 +42,7 @@ final class FreeSpaceBugs {
         }
     }
 
-    /** What is kept for changes that are on their way is given away. */
+    /** The reserve for changes in flight is reported as free. */
     static final class NoMargin implements BugInjector {
         @Override
         public void say(MirrorShell from, Link link, FromMirror reply) {

@@ -20,12 +20,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The real leases and forwarding of one process, on simulated links, loop and clock. */
+/** Runs the real lease and forwarding code of one process on simulated links, loop and clock. */
 final class FrontEnd implements LeasePort {
 
     private static final long PING_EVERY = Nanos.millis(250);
 
-    /** For a process that is not frozen, which is never late. */
+    /** The next tick time of a process that is not frozen, and so is never late. */
     private static final long FAR_AHEAD = Nanos.seconds(1_000_000);
 
     private final Liveness liveness = new Liveness();
@@ -50,7 +50,7 @@ final class FrontEnd implements LeasePort {
         this.leases = new Leases(local, this, control, process.coordinatorEpochs());
     }
 
-    /** The process runs, and reaches its own mirrors. */
+    /** Starts the process's link to its own mirrors. */
     void begin() {
         Line own = new Line(process.server().id());
         lines.put(own.server, own);
@@ -92,12 +92,12 @@ final class FrontEnd implements LeasePort {
         return liveness;
     }
 
-    /** The process stops running. */
+    /** The process is paused. */
     void frozen() {
         liveness.running(now(), now());
     }
 
-    /** It has handled what came meanwhile. */
+    /** The process has resumed and handled its backlog. */
     void thawed() {
         liveness.running(now(), now() + FAR_AHEAD);
     }
@@ -162,7 +162,7 @@ final class FrontEnd implements LeasePort {
         lines.values().forEach(line -> line.link.ifPresent(ForwardLink::letGo));
     }
 
-    /** The link to one server, made again whenever it breaks. */
+    /** The link to one server, which reconnects whenever it breaks. */
     private final class Line implements Link.Owner {
 
         private final ServerId server;
@@ -192,7 +192,7 @@ final class FrontEnd implements LeasePort {
             ping(link.get(), other);
         }
 
-        /** A process that runs and is not cut off answers at once. */
+        /** A running process that is not partitioned answers at once. */
         private void ping(ForwardLink over, ServerProcess other) {
             if (link.filter(over::equals).isEmpty()) {
                 return;

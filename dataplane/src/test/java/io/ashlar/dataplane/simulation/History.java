@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What clients asked and saw, in the order of its happening. Ticks are the history's own time: no
- * two events share one.
+ * The history of client operations and their results. It has its own logical time, in which no two
+ * events share a tick.
  */
 final class History {
 
-    /** Not ended. */
+    /** The end tick of an operation that has not ended. */
     static final long OPEN = Long.MAX_VALUE;
 
-    /** One operation: a change with all its tries, or one try of a read. */
+    /** One operation: a change with all its attempts, or one attempt of a read. */
     static final class Entry {
         private final Op.Ranged op;
         private long askedAt = OPEN;
@@ -40,8 +40,8 @@ final class History {
         }
 
         /**
-         * When a coordinator that had slept first got it, though nobody waits for it any more;
-         * {@link #OPEN} if none did. It may be on that coordinator's own mirror, and nowhere else.
+         * When a paused coordinator first received it after the client had given up; {@link #OPEN}
+         * if that never happened. It may then exist only on that coordinator's local mirror.
          */
         long strayAt() {
             return strayAt;
@@ -58,14 +58,14 @@ final class History {
     }
 
     /**
-     * A lossy activation: what was written since the last completed flush may be gone.
+     * A lossy activation, which may lose the writes since the last completed flush.
      *
-     * @param extent index of the extent in the volume
-     * @param at when
-     * @param flushedAt when the last flush that had completed by then was asked; 0 if none, and
-     *     after an override, which may set back even what was flushed
-     * @param never what a mirror has where nothing was ever brought to it: an override may go on
-     *     from an empty one, and a clone may have no origin any more
+     * @param extent the index of the extent
+     * @param at the tick of the activation
+     * @param flushedAt when the last completed flush was requested; 0 if there was none, and after
+     *     an override, which may lose flushed data too
+     * @param never the content of unwritten blocks. An override may promote an empty mirror, and a
+     *     clone may have lost its origin by then
      */
     record Cut(int extent, long at, long flushedAt, long never) {}
 
@@ -83,7 +83,7 @@ final class History {
         return entry;
     }
 
-    /** Where an operation is kept; a flush has no range, and its entry is in no history. */
+    /** Creates an operation's entry. A flush has no range, so its entry is not recorded. */
     Entry entryOf(Op op) {
         return switch (op) {
             case Op.Ranged ranged -> add(ranged);
@@ -111,7 +111,7 @@ final class History {
         }
     }
 
-    /** What has no effect by now will have none: those who asked are attached anew. */
+    /** Ends abandoned attempts. Their client has reattached, so they can no longer take effect. */
     void settled(List<Attempt> givenUp) {
         givenUp.forEach(attempt -> attempt.entry().endedAt = tick());
         givenUp.clear();

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A time in which clients stay attached and ask for nothing, so that faults meet idle extents. */
+/** A period in which clients stay attached but send nothing, so that faults hit idle extents. */
 final class IdlePeriod {
     private final EventQueue eventQueue;
     private final List<Runnable> waiting = new ArrayList<>();
@@ -13,7 +13,7 @@ final class IdlePeriod {
         this.eventQueue = eventQueue;
     }
 
-    /** Every third run has one. Some last until {@link #end}: the cluster recovers unasked. */
+    /** Every third run has one. Some last until {@link #end}, so recovery runs without load. */
     void plan(SeededRandom rng, long faultsFor) {
         if (rng.oneIn(3)) {
             long from = rng.between(Nanos.seconds(1), faultsFor);
@@ -24,7 +24,7 @@ final class IdlePeriod {
         }
     }
 
-    /** Runs a client's next step now, or when the lull is over. */
+    /** Runs a client's next step now, or when the idle period ends. */
     void outside(Runnable step) {
         if (lasts) {
             waiting.add(step);

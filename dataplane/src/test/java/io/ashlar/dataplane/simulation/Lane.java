@@ -9,10 +9,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** One request after another of a client. */
+/** One of a client's request streams, with at most one request in flight. */
 final class Lane {
 
-    /** How much longer it thinks when nothing is wrong: there is little to find. */
+    /**
+     * Think time is this much longer while the cluster is healthy, when there is little to find.
+     */
     private static final int LEISURE = 4;
 
     private final Client client;
@@ -33,7 +35,7 @@ final class Lane {
         return inFlight.isEmpty() && toRepeat.isEmpty();
     }
 
-    /** True time at which the operation under way was first asked. */
+    /** The real time at which the current operation was first issued. */
     Optional<Long> waitingSince() {
         return idle() ? Optional.empty() : Optional.of(startedAt);
     }
@@ -48,7 +50,9 @@ final class Lane {
         }
     }
 
-    /** The client has left a connection; what is under way is asked again on the next, mostly. */
+    /**
+     * The client has disconnected. The request in flight is usually resent on the next connection.
+     */
     void disconnected() {
         if (inFlight.isPresent()) {
             Attempt old = inFlight.get();
@@ -156,7 +160,7 @@ final class Lane {
         return stamps;
     }
 
-    /** What is not data reads as zeros; of data nothing is known. */
+    /** Holes and zero runs must read as zeros. Nothing is learned about data runs. */
     private static Result seen(Op.Survey survey, List<Allocation> runs) {
         long[] stamps = new long[survey.units()];
         Arrays.fill(stamps, Result.UNSEEN);

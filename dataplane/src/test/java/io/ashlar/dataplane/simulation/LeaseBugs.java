@@ -8,12 +8,12 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Bugs in the life of a lease. */
+/** Planted bugs in the life cycle of a lease. */
 final class LeaseBugs {
 
     private LeaseBugs() {}
 
-    /** A lease is taken for released without a word to the metadata group. */
+    /** A lease counts as released although the metadata group was not told. */
     static final class NotReleased implements BugInjector {
         @Override
         public void release(RetriedCommand retriedCommand, Consumer<Answer> answer) {
@@ -44,7 +44,7 @@ final class LeaseBugs {
         }
     }
 
-    /** Coordinators do not hear that a link has broken and was made again. */
+    /** Coordinators are not told that a link broke and was reconnected. */
     static final class BreakUntold implements BugInjector {
         private record Line(FrontEnd from, ServerId to) {}
 

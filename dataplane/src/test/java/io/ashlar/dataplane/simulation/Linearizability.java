@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
 /**
- * P3: every unit is a linearizable register. Reads and changes take effect between request and
- * answer; a change with several tries may do so more than once, at least once if it was
- * acknowledged, and at any later time if it has never got an answer. A lossy activation may set a
- * unit back to what it held at any time since the last completed flush (P5).
+ * Checks P3: every unit is a linearizable register. Reads and changes take effect between request
+ * and reply. A change with several attempts may take effect more than once, at least once if it was
+ * acknowledged, and at any later time if it was never answered. A lossy activation may reset a unit
+ * to any value that it held since the last completed flush (P5).
  */
 final class Linearizability {
 

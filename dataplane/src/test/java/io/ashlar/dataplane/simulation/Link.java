@@ -3,14 +3,14 @@ package io.ashlar.dataplane.simulation;
 import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.ToMirror;
 
-/** What somebody and the process that holds mirrors say to each other. */
+/** A simulated link from coordinators or a snapshot reader to a process with mirrors. */
 final class Link {
 
-    /** Who asks over it: the coordinators of a process, or a reader of snapshots. */
+    /** The requesting side: the coordinators of a process, or a snapshot reader. */
     interface Owner {
         ServerProcess process();
 
-        /** A mirror's answer is there. */
+        /** A mirror's reply has arrived. */
         void arrived(FromMirror message);
 
         void linkBroke(Link link);
@@ -37,9 +37,7 @@ final class Link {
                         });
     }
 
-    /**
-     * Its cable, for other messages too; {@code farEnd} hears of the break at the mirrors' side.
-     */
+    /** Shares the connection. {@code farEnd} is told of a break on the mirrors' side. */
     Connection share(Connection.End farEnd) {
         sharer = farEnd;
         return cable;
@@ -62,7 +60,7 @@ final class Link {
         cable.back(() -> owner.arrived(message));
     }
 
-    /** Its owner is done with it: what it has sent may still arrive. */
+    /** Closes the owner's end. Messages that it has sent may still arrive. */
     void letGo() {
         cable.letGo();
     }

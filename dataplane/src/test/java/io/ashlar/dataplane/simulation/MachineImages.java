@@ -12,8 +12,8 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.model.ServerState;
 
 /**
- * Operators take images of machines, restore them, and boot clones from them. The last current copy
- * of an extent is never thrown away, but its server may be down when the image boots.
+ * Simulates operators who take machine images, restore them, and boot clones from them. The last
+ * current copy of an extent is never destroyed, but its server may be down when the image boots.
  */
 final class MachineImages {
     private static final String ONE_PROCESS = "one process per server";
@@ -49,7 +49,7 @@ final class MachineImages {
             return;
         }
         boolean beforeLastStart = image.generation().own().number() < registered(server).number();
-        // Else recovery tells from the boot id, the mount or the log's inode that it is an image.
+        // Otherwise recovery detects the image by the boot id, the mount or the log's inode.
         boolean looksClean = beforeLastStart || (rng.percent(80) && flushesRevealIt(server, image));
         boot(server, image, looksClean);
     }

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * In-sync mirrors that trust themselves have nothing stale that can be read, hold everything
- * committed, and differ only in changes that one of them has not received yet. (What the mirror of
- * an override cannot read it notes as stale until it hears of its activation.)
+ * Checks that in-sync mirrors that are not suspect have no readable stale blocks, hold every
+ * committed change, and differ only in changes that one has not received yet. A promoted mirror may
+ * list unreadable blocks as stale until it learns of its activation.
  */
 final class MembersAgree implements Checker {
 
@@ -26,8 +26,8 @@ final class MembersAgree implements Checker {
     /**
      * The last comparison of an extent's members.
      *
-     * @param members who were compared
-     * @param differ blocks that were not the same at all of them, as they may be for a while
+     * @param members the compared mirrors
+     * @param differ the blocks that differed, which is allowed for a while
      */
     private record Compared(List<ModelMirror> members, BitSet differ) {}
 
@@ -69,7 +69,7 @@ final class MembersAgree implements Checker {
 
     private void check(ExtentId extent) {
         if (world.row(extent).overridden()) {
-            return; // who goes on is made whole before the activation
+            return; // the promoted mirror is completed before the activation
         }
         List<ModelMirror> members = world.trustedMembers(extent);
         for (ModelMirror mirror : members) {
@@ -87,7 +87,7 @@ final class MembersAgree implements Checker {
         compared.put(extent, new Compared(members, still));
     }
 
-    /** What has changed at one of them since they were compared, and what differed then. */
+    /** The blocks that changed on any member since the last comparison, or differed then. */
     private BitSet mayDiffer(ExtentId extent, List<ModelMirror> members) {
         Optional<Compared> before = Optional.ofNullable(compared.get(extent));
         BitSet differ = new BitSet();
@@ -105,7 +105,7 @@ final class MembersAgree implements Checker {
         for (int block = differ.nextSetBit(0); block >= 0; block = differ.nextSetBit(block + 1)) {
             StoredBlock a = one.cell(block);
             StoredBlock b = other.cell(block);
-            // What an override renewed has the seq of the change that comes next.
+            // Blocks that an override has promoted carry the seq of the next change.
             boolean toCome = a.seq() > Math.min(one.last().seq(), other.last().seq());
             boolean same = a.seq() == b.seq() && a.holdsTheSameAs(b);
             boolean agree =

@@ -11,7 +11,7 @@ import io.ashlar.metadata.model.VolumeView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bugs of the metadata group, and of what a coordinator makes of its answers. */
+/** Planted bugs in the metadata group, and in how a coordinator interprets its answers. */
 final class MetadataBugs {
 
     private MetadataBugs() {}
@@ -34,7 +34,7 @@ final class MetadataBugs {
         }
     }
 
-    /** What the coordinator knows of an extent. */
+    /** The coordinator's last known row of an extent. */
     private static ExtentRow known(CoordinatorEpoch coordinatorEpoch, Command.MemberChange change) {
         return coordinatorEpoch.coordinator().status().stream()
                 .map(status -> status.row())
@@ -97,7 +97,7 @@ final class MetadataBugs {
         }
     }
 
-    /** A bug in what the metadata group says of an extent. */
+    /** A bug that falsifies the extent rows in the metadata group's answers. */
     abstract static class OtherRows implements BugInjector {
 
         abstract ExtentRow other(ExtentRow row);

@@ -20,16 +20,16 @@ import java.util.function.Consumer;
 
 /**
  * The metadata group as its clients see it: one linearizable catalog behind requests and answers
- * that take time, get lost and come twice; sometimes without a leader, sometimes with a new one.
+ * that are delayed, lost or duplicated. It sometimes has no leader, or a new one.
  */
 final class MetadataGroup {
 
     static final Duration SESSION = Duration.ofMillis(2500);
 
-    /** No request is on its way for longer. */
+    /** The longest delay of a request. */
     private static final long LATEST = Nanos.seconds(2);
 
-    /** A change that its sender has no answer to. */
+    /** A change whose sender has no answer yet. */
     private record Sent(ServerProcess from, Command command) {}
 
     private final World world;
@@ -58,7 +58,7 @@ final class MetadataGroup {
         return catalog.tables();
     }
 
-    /** With which a device was last registered. */
+    /** The generation with which a device was last registered. */
     DeviceGeneration generation(DeviceId device) {
         return tables().devices()
                 .get(device)
@@ -66,7 +66,7 @@ final class MetadataGroup {
                 .orElse(DeviceGeneration.NONE);
     }
 
-    /** The catalog itself, for what happens before the run begins. */
+    /** The catalog itself, for setup before the run begins. */
     Catalog catalog() {
         return catalog;
     }
@@ -75,7 +75,7 @@ final class MetadataGroup {
         lossPercent = percent;
     }
 
-    /** So many requests and answers take up to {@link #LATEST}. */
+    /** Sets the share of requests and answers that take up to {@link #LATEST}. */
     void latePercent(int percent) {
         latePercent = percent;
     }
@@ -104,7 +104,7 @@ final class MetadataGroup {
         eventQueue.after(Nanos.millis(100), this::look);
     }
 
-    /** What the leader says of its own. */
+    /** Applies a command that the leader itself issues. */
     void own(Command command) {
         world.trace().add("metadata", command);
         Answer answer = catalog.submit(command);
@@ -113,7 +113,7 @@ final class MetadataGroup {
         }
     }
 
-    /** What an operator says; false if it is refused, or nobody leads. */
+    /** Applies an operator's override. Returns false if it is rejected or there is no leader. */
     boolean override(Command.OverrideInSync command) {
         if (down) {
             return false;
@@ -127,8 +127,8 @@ final class MetadataGroup {
     }
 
     /**
-     * Whether a change that makes a set smaller may be on its way, or is to be sent again by a
-     * process that sleeps.
+     * Whether a change that shrinks an in-sync set may be in flight, or be resent by a frozen
+     * process.
      */
     boolean setsMayShrink() {
         return eventQueue.now() - shrinkSentAt <= LATEST

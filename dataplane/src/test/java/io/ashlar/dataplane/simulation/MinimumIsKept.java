@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Slowness alone never takes an in-sync set to below the volume's minimum, and who left for it does
- * not come back under the same coordinator at once.
+ * Checks that slowness alone never takes an in-sync set below the volume's minimum, and that a
+ * mirror removed as slow does not rejoin at once under the same coordinator.
  */
 final class MinimumIsKept implements Checker {
 

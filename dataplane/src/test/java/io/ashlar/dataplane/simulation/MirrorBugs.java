@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Bugs of a mirror. */
+/** Planted bugs in mirrors. */
 final class MirrorBugs {
 
     private MirrorBugs() {}
@@ -59,7 +59,7 @@ final class MirrorBugs {
         }
     }
 
-    /** A fence is answered with where the mirror stood a little before. */
+    /** A fence is answered with the position before the latest append. */
     static final class NotDrained implements BugInjector {
 
         private record Append(Position before, long at) {}
@@ -113,7 +113,7 @@ final class MirrorBugs {
         }
     }
 
-    /** The cleaner keeps the newest change only, whatever others may lack. */
+    /** The cleaner keeps only the newest change, even if other mirrors lack older ones. */
     static final class NoFloor implements BugInjector {
         @Override
         public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {

@@ -9,7 +9,7 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the real shell is to a mirror: its clock, its links, its device. */
+/** The simulated {@code MirrorPort}: a mirror's clock, links and device. */
 final class MirrorShell implements MirrorPort {
 
     private final ServerProcess process;

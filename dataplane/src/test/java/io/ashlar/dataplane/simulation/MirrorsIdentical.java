@@ -3,7 +3,7 @@ package io.ashlar.dataplane.simulation;
 import io.ashlar.common.id.MirrorId;
 import io.ashlar.metadata.model.ExtentRow;
 
-/** Once everything is quiet, all mirrors of an extent are in sync and the same, byte by byte. */
+/** Checks that all mirrors of an extent are in sync and identical once the cluster is quiet. */
 final class MirrorsIdentical implements Checker {
 
     private static final String NAME = "mirrors identical";

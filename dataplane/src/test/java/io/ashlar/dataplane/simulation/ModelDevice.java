@@ -20,28 +20,27 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The reference model of a device: one log for all its mirrors. What was appended survives the
- * crash of the process; a loss of power leaves a prefix of the log that is no shorter than what the
- * last completed sync covered, and makes every mirror suspect. Standings, creations and drops are
- * durable when answered.
+ * The reference model of a device, with one log for all its mirrors. Appended records survive a
+ * process crash. A power failure leaves a prefix of the log that includes the last completed sync,
+ * and makes every mirror suspect. Mirror state, creations and drops are durable when answered.
  */
 final class ModelDevice implements DeviceStore {
 
     private record Pending(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {}
 
-    /** What the device's answers need beside their reply. */
+    /** Delivers the device's replies to a process. */
     interface Deliver {
         void deliver(Runnable reply);
     }
 
-    /** What it may tell of its room. */
+    /** The levels of reported free space. */
     enum Room {
         NONE,
         LITTLE,
         PLENTY
     }
 
-    /** Blocks that a full device takes and does not tell of, unless a fault says otherwise. */
+    /** The unreported reserve of a full device, in blocks, unless a fault changes it. */
     static final int MARGIN = 64;
 
     private static final StoreAnswer DONE = new StoreAnswer.Done();
@@ -126,7 +125,7 @@ final class ModelDevice implements DeviceStore {
 
     // ---- faults ----
 
-    /** A copy of all that was appended, to be put in this device's place later. */
+    /** Copies everything that was appended, so that it can replace this device later. */
     ModelDevice image() {
         ModelDevice copy = new ModelDevice(id, eventQueue, rng.split(), watch);
         copy.generation = generation;
@@ -135,7 +134,7 @@ final class ModelDevice implements DeviceStore {
         return copy;
     }
 
-    /** The process died: of what was under way, each mirror keeps a prefix. */
+    /** The process has died. Each mirror keeps a prefix of its requests in flight. */
     void crash() {
         process++;
         int cut = rng.below(pending.size() + 1);
@@ -178,7 +177,7 @@ final class ModelDevice implements DeviceStore {
         return failed || syncsFail;
     }
 
-    /** Whatever rotted and was not repaired is put right, as by an operator. */
+    /** Repairs all remaining corrupt blocks, as an operator would. */
     void heal() {
         for (ModelMirror mirror : mirrors.values()) {
             for (int block = 0; block < mirror.blocks(); block++) {
@@ -189,21 +188,21 @@ final class ModelDevice implements DeviceStore {
         }
     }
 
-    /** Others fill it: there is room for so many more blocks, and a margin that is not told of. */
+    /** Fills the device, leaving this many free blocks and an unreported reserve. */
     void room(long blocks, long untold) {
         margin = untold;
         capacityBlocks = countUsed() + blocks + untold;
         noteRoom();
     }
 
-    /** Others free what they had: room without end. */
+    /** Makes the free space unlimited again. */
     void roomAgain() {
         margin = 0;
         capacityBlocks = UNLIMITED;
         noteRoom();
     }
 
-    /** For how long what it tells of its room has been of this kind; 0 if it is not. */
+    /** How long the reported free space has been at this level; 0 if it is not. */
     long lasts(Room kind) {
         return level == kind ? eventQueue.now() - levelSince : 0;
     }
@@ -217,7 +216,7 @@ final class ModelDevice implements DeviceStore {
         }
     }
 
-    /** The device came back as a new one: nothing is on it. */
+    /** Erases the device, as if it had been replaced. */
     void wipe() {
         mirrors.clear();
         unsynced.clear();
@@ -331,7 +330,7 @@ final class ModelDevice implements DeviceStore {
         return DONE;
     }
 
-    /** The margin is for changes, which have their seq; the list of what is stale is long. */
+    /** Only sequenced changes may use the reserve. A stale list needs several blocks. */
     private boolean hasRoom(JournalRecord record, int grows) {
         return switch (record) {
             case JournalRecord.Write _ -> grows <= room();
@@ -341,7 +340,7 @@ final class ModelDevice implements DeviceStore {
         };
     }
 
-    /** Covers what this mirror appended before, and as much of the log behind it as chance has. */
+    /** Covers this mirror's earlier appends, and a random part of the log after them. */
     private StoreAnswer sync(ModelMirror mirror) {
         if (syncsFail) {
             failed = true;
@@ -374,7 +373,7 @@ final class ModelDevice implements DeviceStore {
 
     private long used() {
         if (capacityBlocks == UNLIMITED) {
-            return 0; // nobody counts while there is room without end
+            return 0; // not counted while space is unlimited
         }
         return countUsed();
     }

@@ -27,12 +27,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A mirror on a simulated device: what follows from replaying its journal, with an undo for every
- * record so that a loss of power can take back an unsynced suffix.
+ * A mirror on a simulated device: the result of replaying its journal. Every record has an undo, so
+ * that a power failure can revert an unsynced suffix.
  */
 final class ModelMirror {
 
-    /** Takes one record back. */
+    /** Reverts one record. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Undo(
             ModelMirror mirror,
@@ -65,7 +65,7 @@ final class ModelMirror {
     private final StoredBlock[] cells;
     private BitSet touched = new BitSet();
 
-    /** Stale, and readable again: the adoption of an override may have come too early for them. */
+    /** Stale blocks that became readable again, perhaps too late for a forced promotion. */
     private final Set<StoredBlock> healed = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private Standing standing = Standing.NEW;
@@ -111,12 +111,12 @@ final class ModelMirror {
         return copy;
     }
 
-    /** Whether it comes from an image and no resync has begun since. Only checkers know that. */
+    /** Whether it was restored from an image and not resynced since. Only checkers know that. */
     boolean fromImage() {
         return fromImage;
     }
 
-    /** Its power was lost: it may miss what was not synced. */
+    /** Marks it as suspect: it may lack changes that were not synced. */
     void suspect(long now) {
         if (!standing.suspect()) {
             suspectSince = now;
@@ -125,7 +125,7 @@ final class ModelMirror {
                 new Standing(standing.accepted(), true, standing.maxTermNanos(), standing.roster());
     }
 
-    /** True time at which it last became suspect. */
+    /** The real time at which it last became suspect. */
     long suspectSince() {
         return suspectSince;
     }
@@ -138,7 +138,7 @@ final class ModelMirror {
         return stale;
     }
 
-    /** What is stale, and was not rotten while it was. */
+    /** The stale blocks that were never corrupt while they were stale. */
     BlockSet readableStale() {
         if (stale.isEmpty()) {
             return stale;
@@ -155,7 +155,7 @@ final class ModelMirror {
         return readable;
     }
 
-    /** Seq of the newest change that a loss of power cannot take. */
+    /** The seq of the newest change that survives a power failure. */
     long durableSeq() {
         return durableSeq;
     }
@@ -180,7 +180,7 @@ final class ModelMirror {
         touched.set(block);
     }
 
-    /** The blocks that may have changed since this was last asked. */
+    /** The blocks that may have changed since the last call. */
     BitSet takeTouched() {
         BitSet taken = touched;
         touched = new BitSet();
@@ -198,7 +198,7 @@ final class ModelMirror {
                 || write.position().seq() == last.seq() + 1;
     }
 
-    /** Blocks that would have data and have none now. */
+    /** The number of blocks that this record would newly allocate. */
     int grows(JournalRecord record) {
         return switch (record) {
             case JournalRecord.Write write when write.change() instanceof Change.Data data ->
@@ -276,7 +276,7 @@ final class ModelMirror {
         return cuts.isEmpty() ? now : now.over(before);
     }
 
-    /** A snapshot that is tried again takes its first place's place. */
+    /** A retried snapshot replaces its earlier snapshot point. */
     private List<Cut> with(Cut cut) {
         List<Cut> more = new ArrayList<>(cuts);
         more.removeIf(other -> other.snapshot().equals(cut.snapshot()));
@@ -323,14 +323,14 @@ final class ModelMirror {
         return undo;
     }
 
-    /** What snapshots need of some blocks is gone, as a planted bug has it. */
+    /** Discards the old versions of some blocks, for a planted bug. */
     void forgetVersions(BlockRange range) {
         for (long block = range.first(); block < range.end(); block++) {
             cells[(int) block] = cells[(int) block].over(null);
         }
     }
 
-    // ---- questions ----
+    // ---- queries ----
 
     StoreAnswer read(BlockRange range) {
         StoreAnswer.Corrupt bad = rotten(range.first(), range.count());
@@ -377,7 +377,7 @@ final class ModelMirror {
         return cuts;
     }
 
-    /** Gives up all but these, and those that whoever made the list may not have known. */
+    /** Drops all snapshots except the listed ones and those that are newer than the list. */
     void keep(StoreRequest.KeepSnapshots keep) {
         cuts =
                 cuts.stream()
@@ -387,7 +387,7 @@ final class ModelMirror {
                         .toList();
     }
 
-    /** Whether it can say how blocks were at a cut. */
+    /** Whether it can read these blocks at a snapshot point. */
     private boolean has(Cut cut, BlockRange range) {
         return cuts.contains(cut) && !stale.intersects(range);
     }
@@ -476,7 +476,7 @@ final class ModelMirror {
         return tail.isEmpty() ? last.seq() + 1 : tail.getFirst().position().seq();
     }
 
-    /** At most a few records at once, so that long tails take several questions. */
+    /** Returns at most three records, so that long tails take several requests. */
     StoreAnswer tail(long from, long to) {
         if (from < keptFrom()) {
             return new StoreAnswer.Failed(

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 final class ModelMirrorTest {
 
     /**
-     * An override's adoption cannot read a block, and the disk recovers before the activation
-     * (H23).
+     * A forced promotion cannot read a block, and the disk recovers before the activation (H23).
      */
     @Test
     void aStaleBlockThatWasRottenIsExcusedAndNoOther() {

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The origin of a volume as one of its coordinators has it: all of its units have one stamp. After
- * a while it is to go, and the volume copies what it still has from there.
+ * A simulated origin snapshot whose units all have one stamp. After a random time, the clone must
+ * copy its remaining inherited blocks.
  */
 final class ModelOrigin implements OriginSource {
 
@@ -85,7 +85,7 @@ final class ModelOrigin implements OriginSource {
     @Override
     public void close() {}
 
-    /** The tables of a run have no origins. Rows get one that bears the clone's own id. */
+    /** The simulated metadata has no origins, so this adds one with the clone's own id. */
     static VolumeView addTo(VolumeView view, World world) {
         VolumeRow row = view.volume();
         if (world.standsAlone(world.volume(row.id()))) {
@@ -106,7 +106,7 @@ final class ModelOrigin implements OriginSource {
                 .allMatch(row -> row.inSync().containsAll(row.mirrors()));
     }
 
-    /** The metadata group hears of it, and looks whether epoch and mirrors allow it. */
+    /** Reports the copy, which is accepted if the epoch is current and all mirrors are in sync. */
     static void copied(CoordinatorEpoch coordinatorEpoch, Consumer<Answer> answer) {
         World world = coordinatorEpoch.world();
         world.eventQueue()

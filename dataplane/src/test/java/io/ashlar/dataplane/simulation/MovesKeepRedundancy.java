@@ -7,8 +7,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A mirror that is to go leaves the in-sync set only when as many others are in sync as there
- * should be, unless something is wrong with it; and what a device drops is in no extent's row.
+ * Checks that a healthy retiring mirror leaves the in-sync set only when enough others are in sync,
+ * and that a device drops no mirror that the metadata still lists.
  */
 final class MovesKeepRedundancy implements Checker {
 

@@ -17,7 +17,7 @@ final class Nanos {
         return n * 1_000_000_000;
     }
 
-    /** For people. */
+    /** Formats a time in seconds. */
     static String text(long nanos) {
         return "%,.6fs".formatted(nanos / 1e9);
     }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Brings about faults, each for a while. Every run draws which kinds it knows: a few kinds often
- * find what all kinds seldom do.
+ * Injects faults, each for a limited time. Every run draws a subset of the fault types, because a
+ * few types often find bugs that the full mix seldom reaches.
  */
 final class Nemesis {
 
@@ -48,8 +48,8 @@ final class Nemesis {
         if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains) && rng.oneIn(2)) {
             kinds.removeAll(LOSE_A_DEVICE);
         } else if (kinds.stream().anyMatch(LOSE_A_DEVICE::contains)) {
-            // With what is on a lost device, and the power of the other mirrors, everything may be
-            // lost: then nobody may go on without an operator's word (P6).
+            // A lost device together with a power failure of the other mirrors may lose everything,
+            // and recovery would then need an override (P6).
             kinds.removeAll(List.of(Fault.POWER_LOSS, Fault.RACK_OUTAGE, Fault.SYNC_FAILS));
         }
         pace = rng.between(Nanos.millis(100), Nanos.millis(few ? 500 : 1200));
@@ -168,7 +168,7 @@ final class Nemesis {
             }
             case DISK_FULL -> {
                 long room = rng.between(0, 12);
-                // Without a margin changes are refused that have their seq.
+                // Without a reserve, the device rejects changes that already have a seq.
                 device.room(room, room < 4 ? 0 : ModelDevice.MARGIN);
                 later(aWhile(Nanos.seconds(4)), device::roomAgain);
             }
@@ -207,7 +207,7 @@ final class Nemesis {
         return coordinatorEpochs.isEmpty() ? otherwise : rng.pick(coordinatorEpochs).server();
     }
 
-    /** What is still to come when the nemesis relents does not come. */
+    /** Schedules an action, which is skipped if the faults have ended by then. */
     void later(long delay, Runnable action) {
         eventQueue.after(
                 delay,
@@ -250,7 +250,7 @@ final class Nemesis {
         }
     }
 
-    /** Often for so long that another server has the lease when it wakes. */
+    /** Freezes a process, often until another server has acquired its lease. */
     private void freeze(Server server) {
         boolean forLong = rng.oneIn(3);
         long time =
@@ -279,8 +279,8 @@ final class Nemesis {
     }
 
     /**
-     * For long enough, a coordinator that is cut off writes to its own mirror what no other has,
-     * while two others follow it (H11); and whom it finds when it is back may have just restarted.
+     * Partitions a server. Over time, its coordinator writes changes that only its own mirror has,
+     * while two later epochs follow (H11). When it returns, another server may just have restarted.
      */
     private void isolate(Server server) {
         long until = rng.between(Nanos.millis(20), Nanos.seconds(8));
@@ -307,7 +307,7 @@ final class Nemesis {
                 });
     }
 
-    /** What a coordinator proposed arrives when another may have the lease. */
+    /** Delays proposals until another server may hold the lease. */
     private void changesAreLate() {
         long time = aWhile(Nanos.seconds(4));
         world.metadata().latePercent(40);
@@ -315,7 +315,7 @@ final class Nemesis {
         later(rng.between(0, time), this::handOver);
     }
 
-    /** Often while links are slow: what it had asked for may then come later than itself (H17). */
+    /** Reconnects a client, often over slow links, so that it overtakes its own requests (H17). */
     private void clientMoves() {
         if (rng.oneIn(2)) {
             outrunItsRequests(rng.pick(world.clients()));
@@ -330,7 +330,7 @@ final class Nemesis {
         later(rng.between(0, Nanos.millis(20)), () -> rng.pick(world.clients()).reconnect());
     }
 
-    /** Only the links of the client's server stall, so the volume serves it at the next at once. */
+    /** Stalls only the links of the client's server, so that its next server serves it at once. */
     private void outrunItsRequests(Client client) {
         Optional<ServerProcess> at = client.clientConnection().map(ClientConnection::process);
         for (Connection cable : world.network().live()) {
@@ -357,14 +357,14 @@ final class Nemesis {
         }
     }
 
-    /** The first order may only have the link to the successor made. */
+    /** Orders the handover twice, because the first order may only open the link. */
     private static void order(CoordinatorEpoch coordinatorEpoch, ServerId to) {
         Runnable order = () -> coordinatorEpoch.host().handOver(coordinatorEpoch.epoch(), to);
         order.run();
         coordinatorEpoch.process().after(Nanos.millis(10), order);
     }
 
-    /** Only who hears the metadata group can be asked to. */
+    /** Only a server that reaches the metadata group can be ordered to hand over. */
     private void handOver() {
         List<CoordinatorEpoch> coordinatorEpochs =
                 world.coordinatorEpochs().stream()
@@ -394,8 +394,8 @@ final class Nemesis {
     }
 
     /**
-     * Only where every extent with a mirror there has another that is in sync, and nobody may be
-     * about to take that out: the last good copy is never thrown away.
+     * Whether every extent on this server has another in-sync mirror that is not about to be
+     * removed. The last good copy is never destroyed.
      */
     boolean mayLoseDevice(Server server) {
         if (world.metadata().setsMayShrink() || overrideScenario.goesOn()) {
@@ -416,7 +416,7 @@ final class Nemesis {
         return true;
     }
 
-    /** Spoils one copy of a block of which there is another. */
+    /** Corrupts one copy of a block that has another good copy. */
     private void rot() {
         ExtentRow row = rng.pick(world.rows());
         List<ModelMirror> members = world.trustedMembers(row.id());
@@ -444,7 +444,7 @@ final class Nemesis {
         return false;
     }
 
-    /** Ends all faults: what is down starts, what is broken is mended. */
+    /** Ends all faults: starts the stopped servers and repairs everything that is broken. */
     void relent() {
         over = true;
         overrideScenario.relent();

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which server hears which, how long messages take, and the links there are. */
+/** The simulated network: its partitions, delays and links. */
 final class Network {
 
     private record Route(Server from, Server to) {}
@@ -42,7 +42,7 @@ final class Network {
         return cut.contains(new Route(from, to));
     }
 
-    /** Messages one way wait; a link that is cut for long breaks. */
+    /** Holds back messages in one direction. A link breaks if that lasts long. */
     void cut(Server from, Server to) {
         if (from == to || !cut.add(new Route(from, to))) {
             return;
@@ -99,7 +99,7 @@ final class Network {
         byId.remove(link.id());
     }
 
-    /** A process died, or its machine: what was connected to it hears of that, sooner or later. */
+    /** A process or its machine has died. Its peers notice after a delay. */
     void died(ServerProcess process, boolean silently) {
         for (Connection cable : List.copyOf(live)) {
             if (cable.far() == process) {

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
-/** What a client can ask. Places and lengths in units of {@link Content#UNIT} bytes. */
+/** A client operation. Offsets and lengths are in units of {@link Content#UNIT} bytes. */
 sealed interface Op {
 
     /** An operation on a range of the volume. */
@@ -10,9 +10,9 @@ sealed interface Op {
         int units();
     }
 
-    /** Changes what is there. */
+    /** An operation that changes data. */
     sealed interface Change extends Ranged {
-        /** What every unit of the range then holds. */
+        /** The stamp that every unit of the range then holds. */
         long stamp();
 
         boolean fua();

@@ -9,12 +9,12 @@ import io.ashlar.dataplane.message.ToMirror;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Bugs of an operator's override. */
+/** Planted bugs in overrides. */
 final class OverrideBugs {
 
     private OverrideBugs() {}
 
-    /** What the mirror that goes on lacked is taken as it is, under the seqs that it had. */
+    /** The promoted mirror's stale blocks keep their old seqs. */
     static final class OldSeqs implements BugInjector {
 
         private final Map<MirrorId, PageImage> read = new HashMap<>();

@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * In some runs, once: every server with an in-sync mirror of an extent is lost while another of its
- * mirrors is out of sync, and an operator lets the volume go on with what there is (P6). The lost
- * servers come back with empty devices; or, once the volume is served again, with what they held.
+ * Simulates an operator's override (P6), at most once per run. Every server with an in-sync mirror
+ * of an extent is lost while another mirror is out of sync, and an operator promotes a remaining
+ * mirror. The lost servers return with empty devices, or with their old data once the volume is
+ * served again.
  *
- * <p>Its chance is its own: a seed without a disaster runs as if there were none.
+ * <p>It has its own random source, so it does not affect runs in which it does not happen.
  */
 final class OverrideScenario {
 
@@ -54,12 +55,12 @@ final class OverrideScenario {
         }
     }
 
-    /** Whether an operator has yet to say how the volume goes on. */
+    /** Whether the operator has yet to complete the override. */
     boolean goesOn() {
         return stage == Stage.UNDECIDED;
     }
 
-    /** None begins any more. */
+    /** Prevents the scenario from starting. */
     void relent() {
         if (stage == Stage.AWAITED) {
             stage = Stage.OVER;
@@ -83,8 +84,8 @@ final class OverrideScenario {
     }
 
     /**
-     * Whether to go on with this mirror would lose something; in some runs only one will do that
-     * has written something of its own after the others had gone on without it.
+     * Whether promoting this mirror would lose data. Some runs also require that it has diverged
+     * from the extent's history.
      */
     private boolean goesBack(ExtentRow row, MirrorId mirror) {
         return !row.inSync().contains(mirror)
@@ -101,8 +102,8 @@ final class OverrideScenario {
     }
 
     /**
-     * Whether every extent has a mirror elsewhere, be it as old as it may, and no spare one that
-     * goes before anybody knows of the loss.
+     * Whether every extent has a mirror on another server, however old, and no surplus mirror that
+     * could be retired before the loss is noticed.
      */
     private boolean survivable(Set<Server> servers) {
         return world.rows().stream()
@@ -145,8 +146,8 @@ final class OverrideScenario {
     }
 
     /**
-     * An operator looks at the volume again and again, until it goes on without what is lost. If
-     * nothing else is left, he repairs the servers.
+     * Polls the volume and issues overrides until it runs without the lost mirrors. If no mirror is
+     * left, restarts the servers instead.
      */
     private void operate() {
         for (ExtentId extent : world.extents()) {
@@ -165,8 +166,8 @@ final class OverrideScenario {
     }
 
     /**
-     * As long as one that is lost for ever counts, the others may yet lose their power: then nobody
-     * else helps.
+     * While a permanently lost mirror is a member, the others may still lose power and need an
+     * override.
      */
     private boolean needsOperator(ExtentRow row) {
         return row.overridden()
@@ -174,14 +175,14 @@ final class OverrideScenario {
                 || (forEver && row.inSync().stream().anyMatch(this::isLost));
     }
 
-    /** Whether an extent cannot go on by itself: who is not lost has lost its power. */
+    /** Whether an extent is stuck: every member is lost or suspect. */
     private boolean waits(ExtentRow row) {
         return row.inSync().stream().anyMatch(this::isLost)
                 && row.inSync().stream().filter(m -> !isLost(m)).allMatch(this::suspect);
     }
 
     /**
-     * Whoever still counts on a lost mirror must not find it again: that is the operator's part.
+     * Whether an old coordinator still runs. The operator must keep the lost mirrors away from it.
      */
     private boolean oldLives() {
         return world.coordinatorEpochs().stream().anyMatch(t -> !world.current(t));
@@ -195,7 +196,7 @@ final class OverrideScenario {
         return world.stored(mirror).filter(m -> !m.standing().suspect()).isEmpty();
     }
 
-    /** Who is there and has anything, be it as old as it may. */
+    /** The mirrors that exist and are not lost, however old they are. */
     private List<MirrorId> left(ExtentRow row) {
         return row.mirrors().stream()
                 .filter(mirror -> !isLost(mirror) && world.stored(mirror).isPresent())

@@ -4,8 +4,8 @@ import io.ashlar.common.id.ExtentId;
 import io.ashlar.dataplane.journal.Position;
 
 /**
- * P1: when a write is acknowledged, every in-sync mirror (as the metadata group has it at that
- * moment) that has not lost its power since holds it, or a newer change.
+ * Checks P1: when a write is acknowledged, every mirror in the metadata group's in-sync set holds
+ * it or a newer change, unless that mirror has lost power since.
  */
 final class P1AcknowledgedEverywhere implements Checker {
 

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * P2: at most one coordinator of an extent is active with unexpired promises of all that it
- * requires; its required set includes the in-sync set while its epoch is current; and the epoch
- * that a mirror has accepted never goes back.
+ * Checks P2: at most one coordinator of an extent is active with valid read leases from all its
+ * required mirrors. While its epoch is current, its required mirrors include the in-sync set. A
+ * mirror's accepted epoch never decreases.
  */
 final class P2OneCoordinator implements Checker {
 

@@ -10,15 +10,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * P4: when a flush completes, every write that was acknowledged before it was asked is in what a
- * loss of power cannot take from any in-sync mirror; and a lossy activation takes none of it unless
- * an operator said so. An FUA write covers itself.
+ * Checks P4: when a flush completes, every write that was acknowledged before it is durable on
+ * every in-sync mirror. A lossy activation loses none of those writes, except after an override. An
+ * FUA write covers itself.
  */
 final class P4FlushedIsDurable implements Checker {
 
     private static final String NAME = "P4 flushed is durable";
 
-    /** What was acknowledged of every extent when a flush was asked, and when that was. */
+    /** The acknowledged seq of every extent at the time of a flush request, and that time. */
     private record Asked(Volume volume, Map<ExtentId, Long> acknowledged, long tick) {}
 
     private final World world;
@@ -81,7 +81,7 @@ final class P4FlushedIsDurable implements Checker {
 
     private void durable(ExtentId extent, long seq) {
         if (world.row(extent).overridden()) {
-            return; // from the operator's word to the next epoch the set may lack even that
+            return; // between an override and the next epoch, the set may lack flushed data
         }
         for (ModelMirror mirror : world.trustedMembers(extent)) {
             if (mirror.durableSeq() < seq) {
@@ -116,7 +116,7 @@ final class P4FlushedIsDurable implements Checker {
                                 + " was flushed");
             }
             losses++;
-            // Positions beyond begin anew: flushes under way are no longer compared.
+            // Later seqs will be reused, so flushes in flight are no longer checked.
             acknowledged.computeIfPresent(after.id(), (extent, seq) -> Math.min(seq, kept));
             flushes.replaceAll((a, asked) -> new Asked(asked.volume(), Map.of(), asked.tick()));
             flushed.computeIfPresent(after.id(), (extent, seq) -> Math.min(seq, kept));

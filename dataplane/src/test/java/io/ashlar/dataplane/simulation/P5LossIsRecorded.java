@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * P5: a mirror that lost its power before a takeover began is kept only by an activation that is
- * recorded as lossy, and that only if every in-sync mirror lost its power or an operator said so.
+ * Checks P5: a mirror that lost power before a takeover began is kept only by a lossy activation.
+ * An activation is lossy only if every in-sync mirror lost power, or after an override.
  */
 final class P5LossIsRecorded implements Checker {
 

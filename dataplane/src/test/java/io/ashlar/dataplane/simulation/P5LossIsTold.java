@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * P5: a client that was told of a write's acknowledgement, and not yet of its flush, when a lossy
- * activation took it, gets an error on a flush before one succeeds.
+ * Checks P5: a client whose acknowledged, unflushed write was lost in a lossy activation gets an
+ * error on a flush before any flush succeeds.
  */
 final class P5LossIsTold implements Checker {
 
@@ -20,18 +20,18 @@ final class P5LossIsTold implements Checker {
     /** A write whose acknowledgement the client has seen, and when that was. */
     private record Unflushed(Client client, ExtentId extent, long at) {}
 
-    /** A client's flush, and on which of its connections it was asked. */
+    /** A client's flush, and the connection on which it was sent. */
     private record Asked(long connection, long at) {}
 
     /** A coordinator's flush. */
     private record Flushed(Volume volume, long epoch, long begun, long done) {}
 
     /**
-     * What a client has to be told of.
+     * A loss that a client must be told of.
      *
-     * @param at when it was lost
-     * @param epoch that went on without it
-     * @param toldOn the connection on which it was told; 0 before
+     * @param at when it happened
+     * @param epoch the epoch that continued without the writes
+     * @param toldOn the connection on which the client was told; 0 until then
      */
     private record Owed(long at, long epoch, long toldOn) {}
 
@@ -88,8 +88,8 @@ final class P5LossIsTold implements Checker {
     }
 
     /**
-     * Whether the flush may have been done before the loss, and its answer have taken its time. An
-     * earlier coordinator that slept hears late of what the mirrors did before they were fenced.
+     * Whether the flush may have completed before the loss, with a delayed reply. A paused
+     * coordinator receives late what the mirrors did before they were fenced.
      */
     private boolean doneBefore(Owed loss, Client client, Asked asked) {
         return flushed.stream()

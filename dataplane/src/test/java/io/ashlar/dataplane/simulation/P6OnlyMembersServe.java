@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * P6: the in-sync set is never empty, only its members are read or copied from (since an override,
- * only those whom it named), and the epoch history grows strictly in both fields.
+ * Checks P6: the in-sync set is never empty, only its members are read or copied from (after an
+ * override, only the promoted mirror), and the epoch history increases strictly in both fields.
  */
 final class P6OnlyMembersServe implements Checker {
 
@@ -25,7 +25,7 @@ final class P6OnlyMembersServe implements Checker {
 
     private final World world;
 
-    /** Those whom the current coordinator may take for members: it hears of changes later. */
+    /** The members as the current coordinator may know them. It learns of changes later. */
     private final Map<ExtentId, Set<MirrorId>> members = new HashMap<>();
 
     P6OnlyMembersServe(World world) {

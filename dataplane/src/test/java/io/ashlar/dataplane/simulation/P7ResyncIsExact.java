@@ -6,10 +6,9 @@ import io.ashlar.metadata.model.EpochStart;
 import java.util.List;
 
 /**
- * P7: when a resync begins, every block that is not noted as stale already holds what the in-sync
- * mirrors hold up to the resync's start. A coordinator that does not know yet that another epoch is
- * active resyncs by mirrors that are members no longer; nothing it proposes is applied, and the
- * mirror is listed anew by the next, which is judged then (seed 13504 of 2026-11-28).
+ * Checks P7: when a resync starts, every block that is not marked stale already matches the in-sync
+ * mirrors up to the start position. A replaced coordinator is exempt: it may resync from former
+ * members, but its proposals are rejected, and the next coordinator's resync is checked.
  */
 final class P7ResyncIsExact implements Checker {
 

@@ -5,15 +5,15 @@ import io.ashlar.dataplane.journal.Change;
 import io.ashlar.dataplane.journal.JournalRecord;
 
 /**
- * P8: giving whole blocks back never fails for want of space. Once there are no faults, nobody
- * sends data to a device that has told of no room for a while, and nobody is refused who asks when
- * all devices have had plenty for a while.
+ * Checks P8: trimming or zeroing whole blocks never fails for lack of space. After the faults have
+ * ended, no data is sent to a device that has reported being full for a while, and no write is
+ * rejected when all devices have had free space for a while.
  */
 final class P8FullIsNotAFailure implements Checker {
 
     private static final String NAME = "P8 full is not a failure";
 
-    /** Longer than from one promise to the next, whatever else there is to do. */
+    /** Longer than the interval between two read lease renewals, even under load. */
     private static final long A_WHILE = Nanos.millis(600);
 
     private final World world;

@@ -14,12 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Bugs of moving and replacing mirrors. */
+/** Planted bugs in moving and replacing mirrors. */
 final class PlacementBugs {
 
     private PlacementBugs() {}
 
-    /** One that stays is enough for the coordinator. */
+    /** The coordinator considers one remaining mirror enough. */
     static final class TooEarly extends MetadataBugs.OtherRows {
         @Override
         VolumeView granted(VolumeView v) {
@@ -32,7 +32,7 @@ final class PlacementBugs {
         }
     }
 
-    /** A mirror that holds nothing yet seems to hold what another does. */
+    /** A new, empty mirror appears to be at another mirror's position. */
     static final class NotNew implements BugInjector {
 
         private final Map<CoordinatorEpoch, Position> heard = new HashMap<>();
@@ -56,7 +56,7 @@ final class PlacementBugs {
         }
     }
 
-    /** Servers hear that mirrors which are to go are gone already. */
+    /** Servers are told that retiring mirrors have already been removed. */
     static final class DropsMember implements BugInjector {
 
         private final Map<MirrorId, Boolean> retiring = new HashMap<>();
@@ -78,7 +78,7 @@ final class PlacementBugs {
         }
     }
 
-    /** What a list of mirrors does not have is dropped, though it may be newer than the list. */
+    /** A mirror that is missing from a list is dropped, even if it is newer than the list. */
     static final class OldList implements BugInjector {
 
         private final Map<Query, List<MirrorId>> before = new HashMap<>();

@@ -3,9 +3,9 @@ package io.ashlar.dataplane.simulation;
 import java.util.function.Supplier;
 
 /**
- * Bugs of the protocol that the simulator must find. Each spoils what passes between the code under
- * test and its world, so that the whole behaves as if the rule were missing; none of them is in the
- * code itself.
+ * Protocol bugs that the simulator must find. Each alters the messages between the code under test
+ * and its environment, so that the system behaves as if one rule were missing. The production code
+ * contains none of them.
  */
 enum PlantedBug {
     MIRROR_ADMITS_ANY_EPOCH("fencing: a mirror accepts any epoch", MirrorBugs.AnyEpoch::new),
@@ -107,12 +107,12 @@ enum PlantedBug {
         this.injector = injector;
     }
 
-    /** What is missing. */
+    /** Describes the rule that is violated. */
     String rule() {
         return rule;
     }
 
-    /** The bug, for one run. */
+    /** Creates the bug for one run. */
     BugInjector injector() {
         return injector.get();
     }

@@ -8,7 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The checkers can fail: each planted bug is found by its stored seed, which is clean without it.
+ * Shows that the checkers can fail: each planted bug is found with its stored seed, and that seed
+ * passes without the bug.
  */
 final class PlantedBugTest {
     private static final String RENEW =

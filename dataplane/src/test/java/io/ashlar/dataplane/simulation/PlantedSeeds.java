@@ -10,7 +10,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** For each planted bug a seed that finds it; {@code ops/simulate --planted --save} renews them. */
+/** Stores a seed that finds each planted bug. {@code ops/simulate --planted --save} renews them. */
 final class PlantedSeeds {
     private static final String NAME = "planted-seeds.txt";
 

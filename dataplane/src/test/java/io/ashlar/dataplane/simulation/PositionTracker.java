@@ -32,7 +32,7 @@ final class PositionTracker implements Checker {
         return Optional.ofNullable(positions.get(new Key(extent, epoch, stamp)));
     }
 
-    /** Whether a lossy activation since may have taken what that coordinator wrote (P5). */
+    /** Whether a later lossy activation may have lost that epoch's writes (P5). */
     boolean mayBeLost(ExtentId extent, long epoch) {
         return epoch < lossyEpochs.getOrDefault(extent, 0L);
     }
@@ -58,7 +58,7 @@ final class PositionTracker implements Checker {
         ExtentId extent = world.extentOf(message.mirror());
         Position seen = newest.getOrDefault(extent, Position.START);
         if (record.position().compareTo(seen) <= 0) {
-            return; // the same to another mirror, or again
+            return; // a copy to another mirror, or a resend
         }
         newest.put(extent, record.position());
         if (record.change() instanceof Change.Data data) {

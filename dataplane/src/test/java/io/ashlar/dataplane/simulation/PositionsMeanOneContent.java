@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A position (epoch, seq) means one content, for ever, on all mirrors; and no record of an epoch
- * exists before that epoch's activation.
+ * Checks that a position (epoch, seq) always has the same content on all mirrors, and that no
+ * record of an epoch exists before that epoch's activation.
  */
 final class PositionsMeanOneContent implements Checker {
 

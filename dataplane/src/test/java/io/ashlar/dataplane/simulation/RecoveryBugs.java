@@ -4,7 +4,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.dataplane.store.Standing;
 import io.ashlar.dataplane.store.StoredMirror;
 
-/** Bugs in what a restarted mirror knows. */
+/** Planted bugs in the state that a mirror recovers after a restart. */
 final class RecoveryBugs {
 
     private RecoveryBugs() {}

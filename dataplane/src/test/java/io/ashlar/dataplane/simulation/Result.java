@@ -8,7 +8,7 @@ sealed interface Result {
     /** A change or a flush is done. */
     record Done() implements Result {}
 
-    /** What a read or survey saw: a stamp a unit, {@link #UNSEEN} where it says nothing. */
+    /** The result of a read or block status query: one stamp per unit, or {@link #UNSEEN}. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Seen(long[] stamps) implements Result {}
 

@@ -6,7 +6,7 @@ import io.ashlar.dataplane.message.MirrorReply;
 import io.ashlar.dataplane.message.MirrorRequest;
 import io.ashlar.dataplane.message.ToMirror;
 
-/** Bugs of a resync. */
+/** Planted bugs in resyncs. */
 final class ResyncBugs {
 
     private ResyncBugs() {}
@@ -27,7 +27,7 @@ final class ResyncBugs {
         return new ToMirror(message.mirror(), message.epoch(), message.conn(), request);
     }
 
-    /** What the target changed after the last shared seq is not asked for. */
+    /** The target's changes after the last shared seq are ignored. */
     static final class SourceOnly implements BugInjector {
         @Override
         public void deliver(CoordinatorEpoch to, FromMirror message) {

@@ -4,7 +4,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import java.util.function.Consumer;
 
-/** A command that is sent again, unchanged, until an answer has come. */
+/** A command that is resent unchanged until it is answered. */
 final class RetriedCommand {
 
     private final ServerProcess process;
@@ -40,7 +40,7 @@ final class RetriedCommand {
         return done;
     }
 
-    /** Nobody waits for it any more. */
+    /** Stops retrying and ignores the answer. */
     void abandon() {
         done = true;
     }

@@ -10,7 +10,7 @@ import io.ashlar.metadata.model.FlushedPosition;
 import io.ashlar.metadata.model.InSyncMirror;
 import java.util.List;
 
-/** Bugs in how images and clones of machines are recognized. */
+/** Planted bugs in the detection of restored and cloned machines. */
 final class RollbackBugs {
     private RollbackBugs() {}
 
@@ -22,7 +22,7 @@ final class RollbackBugs {
         }
     }
 
-    /** Neither coordinators nor servers hear how far extents are flushed. */
+    /** Neither coordinators nor servers learn the flushed positions. */
     static final class NoFlushedPosition extends MetadataBugs.OtherRows {
         @Override
         ExtentRow other(ExtentRow r) {
@@ -60,7 +60,7 @@ final class RollbackBugs {
         }
     }
 
-    /** A clone's address is not compared with that of the living server. */
+    /** A cloned machine's address is not compared with that of the live server. */
     static final class AnyAddress implements BugInjector {
         @Override
         public Command.RegisterServer registers(Command.RegisterServer c) {

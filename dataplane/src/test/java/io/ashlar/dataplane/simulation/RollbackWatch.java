@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** What one process does to find out that it was rolled back, and to have flushes recorded. */
+/** Simulates a process's rollback checks and its reporting of flushes. */
 final class RollbackWatch {
     private final ServerProcess process;
     private final World world;
@@ -49,7 +49,7 @@ final class RollbackWatch {
         });
     }
 
-    /** Reports the in-sync mirrors that lack flushed data, again and again. */
+    /** Periodically reports the in-sync mirrors that lack flushed data. */
     void check(Predicate<InSyncMirror> lacksFlushedData) {
         Runnable again =
                 () ->

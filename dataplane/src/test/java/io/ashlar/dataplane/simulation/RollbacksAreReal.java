@@ -5,8 +5,8 @@ import io.ashlar.dataplane.journal.Rollback;
 import io.ashlar.metadata.model.ExtentRow;
 
 /**
- * A mirror that was never rolled back is not taken for one, and has all that is recorded as
- * flushed.
+ * Checks that a mirror that was never rolled back is not marked as such, and has all data that is
+ * recorded as flushed.
  */
 final class RollbacksAreReal implements Checker {
     private static final String NAME = "rollbacks are real";

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.simulation;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The one source of chance of a run. */
+/** The only source of randomness in a run. */
 final class SeededRandom {
 
     private final SplittableRandom random;
@@ -35,7 +35,7 @@ final class SeededRandom {
         return random.nextInt(n);
     }
 
-    /** Both bounds may come. */
+    /** Both bounds are inclusive. */
     long between(long low, long high) {
         return low + random.nextLong(high - low + 1);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A machine: its clock and device outlive its processes. */
+/** A simulated machine. Its clock and device outlive its processes. */
 final class Server {
 
     private final World world;
@@ -52,9 +52,9 @@ final class Server {
     }
 
     /**
-     * Its device is put back to an image.
+     * Restores its device from an image.
      *
-     * @param looksClean whether recovery finds no reason to make the mirrors suspect
+     * @param looksClean whether recovery finds no reason to mark the mirrors as suspect
      */
     void restore(ModelDevice image, boolean looksClean) {
         stop("is rolled back" + (looksClean ? " cleanly" : ""), false);
@@ -84,7 +84,7 @@ final class Server {
                 List.of(new Command.OfferedDevice(device.device(), "/disk", 1L << 40, generation)));
     }
 
-    /** True time at which it last got another device; 0 if it has its first. */
+    /** The real time at which its device was last replaced; 0 if never. */
     long replacedAt() {
         return replacedAt;
     }
@@ -122,7 +122,7 @@ final class Server {
         cutFromMetadata = yes;
     }
 
-    /** Whether it runs and its process does not, so that it refuses connections. */
+    /** Whether the machine is up without a process, so that it refuses connections. */
     boolean refuses() {
         return process.isEmpty() && !dark;
     }
@@ -151,7 +151,7 @@ final class Server {
         device.crash();
     }
 
-    /** The power goes: unsynced writes may be lost, and nobody is told. */
+    /** Cuts the power. Unsynced writes may be lost, and no connection is closed. */
     void losePower() {
         stop("loses power", true);
         device.losePower();

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /** One process of a server, from its start to its end: its mirrors and its coordinators. */
 final class ServerProcess {
 
-    /** What a server says that runs this version and has nothing to complain of. */
+    /** The report of a healthy server that runs the current version. */
     private static final ServerReport ABLE =
             ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
 
@@ -67,7 +67,7 @@ final class ServerProcess {
         return new Holder(server.id(), nonce);
     }
 
-    /** As it says hello to others. */
+    /** The identity that it sends in its hello. */
     Identity identity() {
         return new Identity(World.CLUSTER, server.id(), nonce);
     }
@@ -179,7 +179,7 @@ final class ServerProcess {
         heard.snapshots().forEach(this::followPlan);
     }
 
-    /** The rounds of a server: rows are read only of volumes for which there is a reason. */
+    /** The server's periodic polls. It reads the rows only of volumes that need attention. */
     private void lookAfterVolumes() {
         frontEnd.leases().unsettled().forEach(this::followPlan);
         eachListed(new Query.ListReplanned(server.id()), this::followPlan);
@@ -204,7 +204,7 @@ final class ServerProcess {
         control.read(volume, answer -> answer.flatMap(view -> view).ifPresent(host::replanned));
     }
 
-    /** What the tables have placed here before and place no longer goes. */
+    /** Drops the mirrors that the metadata no longer places here. */
     private void dropUnplaced() {
         world.metadata()
                 .ask(

@@ -4,22 +4,22 @@ import io.ashlar.dataplane.message.Timing;
 import java.time.Duration;
 
 /**
- * The shape of a cluster.
+ * The parameters of a simulated cluster.
  *
- * @param servers how many
- * @param mirrors of each extent
- * @param minInSync of the volumes' policy
- * @param volumes how many
- * @param extents of each volume
- * @param extentPages pages in each
- * @param clients how many
- * @param lanes requests that a client may have under way
- * @param copyBytesPerSecond budget of resyncs
- * @param slowLimit how long a slow mirror is waited for
- * @param repairAfter when the mirrors of a server that is gone are made elsewhere
- * @param faultsFor how long faults happen, in nanoseconds
- * @param clones whether volumes begin with what an origin has, which they copy sooner or later
- * @param idleAfter how soon an extent lets its promises run out, in nanoseconds
+ * @param servers the number of servers
+ * @param mirrors the number of mirrors per extent
+ * @param minInSync the volumes' minimum of in-sync mirrors
+ * @param volumes the number of volumes
+ * @param extents the number of extents per volume
+ * @param extentPages the number of pages per extent
+ * @param clients the number of clients
+ * @param lanes the most requests in flight per client
+ * @param copyBytesPerSecond the bandwidth of resyncs
+ * @param slowLimit the timeout for a slow mirror
+ * @param repairAfter the delay before a dead server's mirrors are rebuilt elsewhere
+ * @param faultsFor how long faults are injected, in nanoseconds
+ * @param clones whether the volumes are clones, which eventually copy their origin
+ * @param idleAfter the delay before an idle extent stops renewing its read leases, in nanoseconds
  */
 record Setup(
         int servers,

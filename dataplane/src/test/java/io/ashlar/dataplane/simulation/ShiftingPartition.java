@@ -4,9 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A network split in two for longer than a session lasts, whose border then moves: a server that
- * served one coordinator suddenly hears only the other, perhaps as a new process. Chance alone
- * seldom puts these pieces together; promises and epochs are there for exactly this.
+ * Partitions the network for longer than a metadata session, and then moves the boundary. A server
+ * that served one coordinator suddenly reaches only the other, perhaps after a restart. Read leases
+ * and epochs exist for this case, and independent random faults seldom produce it.
  */
 final class ShiftingPartition {
 
@@ -32,7 +32,7 @@ final class ShiftingPartition {
         long first = rng.between(Nanos.millis(2600), Nanos.seconds(6));
         long second = first + rng.between(Nanos.millis(200), Nanos.seconds(3));
         long end = second + rng.between(Nanos.millis(200), Nanos.seconds(2));
-        // By now another server may have the lease, if only somebody asks for it.
+        // By now another server can acquire the lease, if a client makes it try.
         nemesis.later(
                 rng.between(Nanos.millis(2600), first + Nanos.millis(500)),
                 () -> rng.pick(world.clients()).reconnect());
@@ -46,7 +46,7 @@ final class ShiftingPartition {
                 });
     }
 
-    /** It then serves on while another server has the lease and reaches no mirror (H4). */
+    /** The coordinator then keeps serving while the new lease holder reaches no mirror (H4). */
     private Set<Server> withItsMirrors(Server coordinator) {
         Set<Server> side = new HashSet<>(Set.of(coordinator));
         world.coordinatorEpochs().stream()

@@ -14,12 +14,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
-/** The command line: {@code ops/simulate}. */
+/** The entry point of {@code ops/simulate}. */
 final class Simulate {
 
     private static final int TRACE_SHOWN = 200;
 
-    /** A run of hours says after so many seeds how far it is. */
+    /** Progress is printed each time after this many seeds. */
     private static final int PROGRESS_EVERY = 2_000;
 
     private Simulate() {}
@@ -108,7 +108,7 @@ final class Simulate {
         return found.isPresent();
     }
 
-    /** What has come of the seeds so far. Thread-safe. */
+    /** The results of the seeds so far. Thread-safe. */
     private static final class Tally {
 
         private long run;

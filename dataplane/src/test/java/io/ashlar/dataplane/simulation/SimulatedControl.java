@@ -16,9 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/**
- * How the leases of one process reach the metadata group: by messages that get lost or come late.
- */
+/** The simulated {@code ControlPlane} of one process. Its messages can be lost or delayed. */
 final class SimulatedControl implements ControlPlane {
 
     private final ServerProcess process;
@@ -85,7 +83,7 @@ final class SimulatedControl implements ControlPlane {
         new RetriedCommand(process, step, given -> advanced(from, step, given, answer)).begin();
     }
 
-    /** Asks until all are as far, or never will be. */
+    /** Polls until all volumes have reached the stage, or the group is aborted. */
     private void advanced(
             CoordinatorEpoch from,
             Command.AdvanceSnapshot step,
@@ -122,7 +120,7 @@ final class SimulatedControl implements ControlPlane {
                 : Optional.empty();
     }
 
-    /** Answers once: with nothing, if the metadata group has not in time. */
+    /** Answers exactly once; with an empty result after the timeout. */
     private void ask(Query query, long patience, Consumer<Optional<Answer>> then) {
         AtomicBoolean answered = new AtomicBoolean();
         Consumer<Optional<Answer>> once =

@@ -13,8 +13,8 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The event loop of a simulated process, for code that lives on one: tasks and timers are entries
- * of the agenda. It has no channels and never ends by itself; the process does.
+ * The event loop of a simulated process. Tasks and timers become entries of the event queue. It has
+ * no channels, and ends only with its process.
  */
 final class SimulatedLoop extends AbstractEventExecutor implements EventLoop {
 

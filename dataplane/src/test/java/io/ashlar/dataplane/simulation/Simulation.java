@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One run: a cluster under faults and load; then without faults, until all is well again; then
- * without its metadata group (P9); then with full devices (P8); then without load, until it is
- * quiet; then its snapshots are read.
+ * One simulation run. Its phases are: faults under load; recovery without faults; load without the
+ * metadata group (P9); load with full devices (P8); draining until the cluster is quiet; and
+ * reading the snapshots.
  */
 final class Simulation {
 
     /**
-     * How a run ended.
+     * The outcome of a run.
      *
-     * @param seed of the run
-     * @param violation what was broken, if anything
-     * @param trace the last events, if anything was
-     * @param virtualNanos how long it lasted, in its own time
-     * @param steps how many things happened
-     * @param answers how many answers clients got
+     * @param seed the run's seed
+     * @param violation the violation, if any
+     * @param trace the last events before a violation
+     * @param virtualNanos its duration in virtual time
+     * @param steps the number of events
+     * @param answers the number of replies that clients received
      */
     record Outcome(
             long seed,
@@ -35,7 +35,7 @@ final class Simulation {
             return violation.isEmpty();
         }
 
-        /** What was violated, the events before it, and how to see it again. */
+        /** Describes the violation, the events before it, and how to replay it. */
         String report() {
             if (violation.isEmpty()) {
                 return "seed " + seed + " is clean";
@@ -54,16 +54,16 @@ final class Simulation {
     private static final String FULL = "P8 full is not a failure";
     private static final long SAMPLE_EVERY = Nanos.millis(50);
 
-    /** Faults are over: by then every volume serves and every mirror is in sync. */
+    /** This long after the faults end, every volume must serve and every mirror be in sync. */
     private static final long RECOVERY_BOUND = Nanos.seconds(25);
 
-    /** So long it may take until a server hears that another has lost its power. */
+    /** The longest time until a server notices that another has lost power. */
     private static final long LATE_NEWS = Nanos.millis(3200);
 
-    /** Nothing may take longer while only the metadata group is away. */
+    /** The longest request latency while only the metadata group is down. */
     private static final long P9_BOUND = Nanos.seconds(1);
 
-    /** Nothing may take longer because devices are full, or were a moment ago. */
+    /** The longest request latency while devices are full, or just after. */
     private static final long P8_BOUND = Nanos.seconds(1);
 
     private final long seed;
@@ -82,7 +82,7 @@ final class Simulation {
         return run(seed, injector, TRACE_LINES);
     }
 
-    /** Keeps so many of the last events for the case of a violation. */
+    /** Runs a seed, and keeps this many of the last events for the report of a violation. */
     static Outcome run(long seed, BugInjector injector, int traceLines) {
         return new Simulation(seed, injector, traceLines).run();
     }
@@ -96,7 +96,7 @@ final class Simulation {
             recover();
             if (world.idlePeriod().lasts()) {
                 world.idlePeriod().end();
-                recover(); // some faults show only when somebody asks
+                recover(); // some faults show only under load
             }
             world.snapshotter().stop();
             surviveWithoutMetadata();
@@ -107,7 +107,7 @@ final class Simulation {
             new ChangedBlocksAreExact(world).check();
         } catch (Violation found) {
             violation = Optional.of(found);
-        } catch (RuntimeException broken) { // the code under test gave up: as bad as a violation
+        } catch (RuntimeException broken) { // an exception counts as a violation
             Violation found = new Violation("exception", broken.toString());
             found.initCause(broken);
             violation = Optional.of(found);
@@ -187,13 +187,13 @@ final class Simulation {
         world.metadata().down(false);
     }
 
-    /** Whoever has the lease and whoever is in sync stays so. */
+    /** Full devices must change neither a lease nor an in-sync set. */
     private void surviveFullDevices() {
         world.becameCalm();
         List<Long> epochs = leaseEpochs();
         List<List<MirrorId>> inSync = inSync();
         SeededRandom rng = new SeededRandom(seed);
-        // What is on its way when a device fills up has room: a clone copies page by page.
+        // The reserve must cover the changes in flight, and a clone copies whole pages.
         int copied = world.setup().clones() ? world.setup().volumes() * Blocks.PER_PAGE : 0;
         long margin = (long) ModelDevice.MARGIN + copied;
         world.servers().forEach(s -> s.device().room(rng.between(0, 4), margin));

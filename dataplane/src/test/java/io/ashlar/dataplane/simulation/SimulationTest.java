@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A short, fixed set of seeds; {@code ops/simulate} runs the long ones. */
+/** Runs a short, fixed set of seeds. {@code ops/simulate} runs more. */
 final class SimulationTest {
 
     private static final int SEEDS = 130;
@@ -22,7 +22,7 @@ final class SimulationTest {
         assertTrue(answers > 100L * SEEDS, "too few requests were made: " + answers);
     }
 
-    /** A frozen server reads it when the client has its next connection already. */
+    /** A frozen server reads the flush when the client already has its next connection. */
     @Test
     void aFlushCountsForTheConnectionThatCarriedIt() {
         Simulation.Outcome outcome = Simulation.run(5_300_192_271L, BugInjector.NONE);

@@ -24,12 +24,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Bugs of snapshots. */
+/** Planted bugs in snapshots. */
 final class SnapshotBugs {
 
     private SnapshotBugs() {}
 
-    /** A returning mirror gets what blocks hold, and not what snapshots need of them. */
+    /** A resync copies the current blocks, but not the versions that snapshots need. */
     static final class NoVersions implements BugInjector {
         @Override
         public void deliver(CoordinatorEpoch to, FromMirror message) {
@@ -78,7 +78,7 @@ final class SnapshotBugs {
         }
     }
 
-    /** A returning mirror does not hear which snapshots there are. */
+    /** A resync does not tell its target the snapshot points. */
     static final class NoCuts implements BugInjector {
         @Override
         public void send(CoordinatorEpoch from, Link link, ToMirror message) {
@@ -95,7 +95,7 @@ final class SnapshotBugs {
         }
     }
 
-    /** A server gives up what is newer than the list that it was given. */
+    /** A server drops snapshots that are newer than the list that it received. */
     static final class OldList implements BugInjector {
         @Override
         public Answer told(Query query, Answer answer) {
@@ -111,7 +111,7 @@ final class SnapshotBugs {
         }
     }
 
-    /** The flush behind a snapshot is answered at once. */
+    /** The flush after a snapshot point is answered without a sync. */
     static final class NotSynced implements BugInjector {
         @Override
         public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
@@ -127,7 +127,7 @@ final class SnapshotBugs {
         }
     }
 
-    /** A trimmed block has no past. */
+    /** A trim discards the block's old versions. */
     static final class TrimForgets implements BugInjector {
         @Override
         public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
@@ -144,7 +144,7 @@ final class SnapshotBugs {
         }
     }
 
-    /** The next change after a snapshot does not count as one. */
+    /** The first change after a snapshot is not listed as changed. */
     static final class SinceTheNext implements BugInjector {
         @Override
         public void submit(MirrorShell from, StoreRequest request, Consumer<StoreAnswer> answer) {
@@ -162,7 +162,7 @@ final class SnapshotBugs {
         return of.process().server().device().mirror(of.id()).orElseThrow();
     }
 
-    /** A coordinator cuts while others have not begun to hold changes back. */
+    /** A coordinator sets its snapshot point before the others hold back changes. */
     static final class NotAllHold implements BugInjector {
         @Override
         public boolean reached(List<SnapshotRow> group, SnapshotGroup.Stage stage) {
@@ -170,7 +170,7 @@ final class SnapshotBugs {
         }
     }
 
-    /** A coordinator that has let its changes go cuts all the same when it hears that all held. */
+    /** A coordinator sets its snapshot point although it has already released its changes. */
     static final class LateCut implements BugInjector {
         private final Set<SnapshotId> gone = new HashSet<>();
 

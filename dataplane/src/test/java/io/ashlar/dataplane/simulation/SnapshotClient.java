@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What the real shell is to a reader of a snapshot: its clock, its links, the tables. */
+/** The simulated port of a snapshot reader: its clock, links and metadata access. */
 final class SnapshotClient implements SnapshotReader.Port, Link.Owner {
 
     private static final long TICK = Nanos.millis(100);

@@ -20,16 +20,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a snapshot promises: when the tables say that it is taken every in-sync mirror has it on
- * stable storage; it shows the volume, and all of its group, as they were at one moment between its
- * request and that; it never changes; and in the end every mirror has the same. An override may end
- * it in its extent.
+ * Checks the guarantees of snapshots. Once a snapshot is recorded as taken, it is durable on every
+ * in-sync mirror. It shows the volume, and its whole group, at one instant between the request and
+ * that record. It never changes, and in the end all mirrors agree on it. An override may destroy it
+ * in one extent.
  */
 final class SnapshotsAreConsistent implements Checker {
 
     private static final String NAME = "snapshots are consistent";
 
-    /** Not all units of a run are worth a look. */
+    /** The number of units that are sampled per extent. */
     private static final int UNITS = 64;
 
     private final World world;
@@ -37,7 +37,7 @@ final class SnapshotsAreConsistent implements Checker {
     private final Set<SnapshotId> judged = new HashSet<>();
     private final Set<ExtentId> overridden = new HashSet<>();
 
-    /** A snapshot as it was when the tables first had it. */
+    /** A snapshot's content when it was first recorded as taken. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Taken(SnapshotRow row, long from, long to, Map<ExtentId, long[]> stamps) {}
 
@@ -85,7 +85,7 @@ final class SnapshotsAreConsistent implements Checker {
             }
             return stamps(member, cut.seq());
         }
-        return new long[0]; // nobody is there to ask: judged by what they say later
+        return new long[0]; // no trusted member to read now
     }
 
     private static Cut place(ExtentCut cut, SnapshotRow row) {
@@ -119,7 +119,7 @@ final class SnapshotsAreConsistent implements Checker {
         }
     }
 
-    /** Every mirror has it, as it was. */
+    /** Checks that every mirror has the snapshot, unchanged. */
     private void checkMirrors(Taken snapshot) {
         for (ExtentCut cut : snapshot.row.cuts()) {
             long[] before = snapshot.stamps.getOrDefault(cut.extent(), new long[0]);
@@ -143,14 +143,14 @@ final class SnapshotsAreConsistent implements Checker {
     }
 
     /**
-     * When every unit held what a snapshot shows.
+     * The interval in which every unit held the snapshot's content.
      *
-     * @param from when the last write that it has was asked for
-     * @param to when the first that it lacks was done for sure
+     * @param from when the last write that it contains was issued
+     * @param to when the first write that it lacks had certainly completed
      */
     private record Moment(long from, String latest, long to, String earliest) {
 
-        /** One at which two volumes were so. */
+        /** Intersects the intervals of two volumes. */
         Moment and(Moment other) {
             Moment late = from > other.from ? this : other;
             Moment early = to < other.to ? this : other;
@@ -201,7 +201,7 @@ final class SnapshotsAreConsistent implements Checker {
     /** When a unit may have held a stamp, in ticks. */
     private record Span(long from, long to) {}
 
-    /** Empty where zeros of several origins cannot be told apart. */
+    /** Empty if the stamp cannot be attributed to a single change. */
     private static Optional<Span> span(List<History.Entry> changes, long stamp) {
         List<History.Entry> writers = new ArrayList<>(); // for each of many units: no streams
         for (History.Entry entry : changes) {
@@ -223,7 +223,7 @@ final class SnapshotsAreConsistent implements Checker {
         return Optional.of(new Span(from, to));
     }
 
-    /** What changed each of the units that are looked at. */
+    /** The changes of each sampled unit. */
     private Map<Integer, List<History.Entry>> changes() {
         Map<Integer, List<History.Entry>> changes = new HashMap<>();
         int step = step();
@@ -238,7 +238,7 @@ final class SnapshotsAreConsistent implements Checker {
         return changes;
     }
 
-    /** From one unit that is looked at to the next. */
+    /** The distance between sampled units. */
     private int step() {
         return Math.max(1, world.setup().extentUnits() / UNITS);
     }

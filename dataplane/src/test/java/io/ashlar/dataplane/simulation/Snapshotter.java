@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * An operator who takes snapshots now and then, of a volume or of all at one instant, and deletes
- * some of them; in half of the runs there is none. Draws from a source of its own, so that what
- * else happens stays the same.
+ * A simulated operator who takes and deletes snapshots, of one volume or of all as a group. It is
+ * active in half of the runs. It has its own random source, so it does not shift other draws.
  */
 final class Snapshotter {
 
@@ -35,7 +34,7 @@ final class Snapshotter {
         }
     }
 
-    /** Takes no more. */
+    /** Stops taking snapshots. */
     void stop() {
         over = true;
     }

@@ -12,14 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block as a simulated device holds it.
+ * A block on a simulated device.
  *
- * @param seq of the change that it holds; 0 before any
- * @param kind as {@link PageImage} names them
- * @param payload its bytes are a block of this
- * @param index which
+ * @param seq the seq of its last change; 0 if there was none
+ * @param kind its {@link PageImage} kind
+ * @param payload the payload that contains its bytes
+ * @param index its block index in the payload
  * @param rotten whether its bytes no longer match their checksum
- * @param older what it held before, as long as there were snapshots; null at the end
+ * @param older the previous version, kept while there are snapshots; null if there is none
  */
 record StoredBlock(
         long seq,
@@ -49,12 +49,12 @@ record StoredBlock(
         return new StoredBlock(seq, kind, payload, index, yes, older);
     }
 
-    /** The same as the newest version of a block. */
+    /** Returns this block with the given previous version. */
     StoredBlock over(@Nullable StoredBlock before) {
         return new StoredBlock(seq, kind, payload, index, rotten, before);
     }
 
-    /** What the block held when the change {@code at} was made. */
+    /** The block's version as of seq {@code at}. */
     StoredBlock asOf(long at) {
         for (StoredBlock cell = this; cell != null; cell = cell.older) {
             if (cell.seq <= at) {
@@ -64,7 +64,7 @@ record StoredBlock(
         return NEVER;
     }
 
-    /** This and what snapshots need of what was before, oldest first. */
+    /** This version and the older ones that snapshots need, oldest first. */
     List<StoredBlock> versions(List<Cut> cuts) {
         Deque<StoredBlock> needed = new ArrayDeque<>(List.of(this));
         long until = seq;

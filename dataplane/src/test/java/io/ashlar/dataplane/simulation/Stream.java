@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
 /**
- * One direction of a link: what is sent arrives in order, or, from some point on, not at all. While
- * the network is cut, it waits.
+ * One direction of a connection. Messages arrive in order, until some point after which none
+ * arrives. They are held back while the network is partitioned.
  */
 final class Stream {
 
@@ -41,13 +41,13 @@ final class Stream {
         return eventQueue.now() < stalledUntil || blocked.getAsBoolean();
     }
 
-    /** What is under way was lost, and is sent again only by then. */
+    /** Delays delivery until this time, as after packet loss and retransmission. */
     void stallUntil(long time) {
         stalledUntil = time;
         eventQueue.at(time, this::release);
     }
 
-    /** The network is whole again: what waited arrives. */
+    /** Delivers the held messages after a partition or stall has ended. */
     void release() {
         while (!held.isEmpty() && !waits() && eventQueue.now() <= endsAt) {
             held.remove().run();

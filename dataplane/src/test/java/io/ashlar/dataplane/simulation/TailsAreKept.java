@@ -1,8 +1,8 @@
 package io.ashlar.dataplane.simulation;
 
 /**
- * H12: a takeover finds the changes with which it rolls the others forward. A device keeps those
- * above the floor that it was told of, whatever its cleaner moves, and drops all others at once.
+ * Checks H12: a takeover always finds the changes that it needs to roll mirrors forward. The model
+ * device keeps only the changes above the floor, and drops all others at once.
  */
 final class TailsAreKept implements Checker {
 

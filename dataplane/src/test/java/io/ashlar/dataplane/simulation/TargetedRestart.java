@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Waits for a moment at which a restart is awkward, and brings one about: of a mirror that is in
- * the middle of a resync (H10), or of one that a coordinator reaches whose epoch is over, while the
- * next one waits for its promises to end (H4) or serves already (P2). Left to chance, such restarts
- * are rare.
+ * Restarts a server at a critical moment that random faults seldom hit. The victim is either in the
+ * middle of a resync (H10), or reachable by a replaced coordinator while the successor waits for
+ * read leases to expire (H4) or already serves (P2).
  */
 final class TargetedRestart {
 
@@ -25,7 +24,7 @@ final class TargetedRestart {
         this.rng = rng;
     }
 
-    /** Lies in wait for so long. */
+    /** Watches for such a moment for this long. */
     void lie(long time) {
         served = rng.oneIn(2);
         boolean lies = world.eventQueue().now() < until;

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The last things that happened, kept as they are and turned into words only when asked for. */
+/** A ring buffer of the latest events, which are formatted only on demand. */
 final class Trace {
 
     private record Line(long at, String where, Object what) {}

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Follows all states in which one unit can be. A state is the unit's stamp and which of the open
- * operations have had their effect. Reads take effect as early as they can; changes only when an
- * answer makes it necessary to know.
+ * Checks the linearizability of one unit by tracking all its possible states. A state is the unit's
+ * stamp and the set of pending operations that have taken effect. Reads take effect as early as
+ * possible, and changes are explored only when a reply requires it.
  */
 final class UnitCheck {
 
@@ -33,9 +33,9 @@ final class UnitCheck {
     private long freeBits = -1L;
 
     /**
-     * Of one unit.
+     * Prepares the check of one unit.
      *
-     * @param initial the stamp that it has before any change
+     * @param initial its stamp before any change
      */
     UnitCheck(int unit, long initial, List<UnitOp> ops, List<History.Cut> cuts) {
         this.unit = unit;
@@ -114,7 +114,7 @@ final class UnitCheck {
         freeBits |= bit;
     }
 
-    /** Adds every state that the open changes can bring about. */
+    /** Adds every state that the pending changes can produce. */
     private void explore() {
         if (openChanges.isEmpty()) {
             return;
@@ -173,14 +173,14 @@ final class UnitCheck {
         states = next;
     }
 
-    /** What a cut may bring back of changes that were acknowledged or may yet be, or of none. */
+    /** Whether a lossy activation may leave this change as the unit's content. */
     private boolean mayReturn(UnitOp change, History.Cut cut) {
         return change.isStray()
                 ? cut.flushedAt() == 0
                 : change.to() >= cut.flushedAt() || newestAt(change, cut.flushedAt());
     }
 
-    /** Whether a change that ended before {@code at} may be the last that had by then. */
+    /** Whether a change that ended before {@code at} may have been the latest one by then. */
     private boolean newestAt(UnitOp change, long at) {
         return ops.stream()
                 .noneMatch(o -> o.change() && o.certain() && o.from() > change.to() && o.to() < at);

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the checker of P3 takes for an explanation, where that is not obvious. */
+/** Tests the linearizability checker on its less obvious cases. */
 class UnitCheckTest {
 
     private static final UnitOp WRITTEN = new UnitOp(true, 1, 10, 20, true);
 
-    /** Its client had given it up, and another coordinator served, when one that slept got it. */
+    /**
+     * A write that a paused coordinator received after its client gave up and a successor took
+     * over.
+     */
     private static final UnitOp STRAY = UnitOp.stray(2, 30);
 
     private static final UnitOp SEEN = new UnitOp(false, 2, 50, 60, true);

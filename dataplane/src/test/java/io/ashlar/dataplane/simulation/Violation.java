@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.simulation;
 
-/** A promise was broken. */
+/** Thrown when a checker finds that a guarantee was violated. */
 final class Violation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -8,10 +8,10 @@ final class Violation extends RuntimeException {
     private final String check;
 
     /**
-     * Says so.
+     * Creates a violation.
      *
-     * @param check name of the checker
-     * @param what happened
+     * @param check the name of the checker
+     * @param what a description of the violation
      */
     Violation(String check, String what) {
         super(check + ": " + what);

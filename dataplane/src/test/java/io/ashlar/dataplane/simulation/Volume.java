@@ -5,20 +5,20 @@ import io.ashlar.common.id.VolumeId;
 import java.util.List;
 
 /**
- * A volume. Its units follow on those of the volumes before it, so that a unit's number says of
- * which volume it is.
+ * A simulated volume. Units are numbered across all volumes, so a unit's number identifies its
+ * volume.
  *
- * @param number from 0
- * @param id as the metadata group knows it
- * @param name as clients know it
- * @param firstUnit of its units
- * @param units how many
- * @param extents its own, in order
+ * @param number its index, from 0
+ * @param id its id in the metadata
+ * @param name its export name
+ * @param firstUnit the number of its first unit
+ * @param units the number of its units
+ * @param extents its extents, in order
  */
 record Volume(
         int number, VolumeId id, String name, int firstUnit, int units, List<ExtentId> extents) {
 
-    /** Looked up at every request: its extents need not be counted for it. */
+    /** Avoids hashing the extents, because volumes are looked up on every request. */
     @Override
     public int hashCode() {
         return number;

@@ -9,7 +9,7 @@ import io.ashlar.dataplane.volume.Reply;
 import io.netty.channel.EventLoop;
 import java.util.List;
 
-/** Shows the checkers what a coordinator answers over one of its attachments. */
+/** Wraps an attachment, and reports the coordinator's replies to the checkers. */
 final class WatchedVolume implements AttachedVolume {
 
     private final CoordinatorEpoch coordinatorEpoch;

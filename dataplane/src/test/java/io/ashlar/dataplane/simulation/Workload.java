@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What clients ask: small operations that meet again and again on a few spots, some of which cross
- * a page or an extent, and now and then a long trim.
+ * Generates client operations: small ones on a few hot spots, some of which cross a page or extent
+ * boundary, and occasionally a long trim.
  */
 final class Workload {
 

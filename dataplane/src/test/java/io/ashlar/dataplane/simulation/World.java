@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** Everything there is in one run. */
+/** The complete state of one simulation run. */
 final class World {
 
     static final ClusterId CLUSTER = new ClusterId(new UUID(7, 7));
@@ -165,12 +165,12 @@ final class World {
         return metadata;
     }
 
-    /** Whether a volume inherits nothing, or nothing any more. */
+    /** Whether a volume is not a clone, or has been flattened. */
     boolean standsAlone(Volume volume) {
         return !setup.clones() || alone.contains(volume);
     }
 
-    /** The tables have no origin for it any more. */
+    /** Records that a clone has been flattened. */
     void leavesOrigin(Volume volume) {
         alone.add(volume);
     }
@@ -199,7 +199,7 @@ final class World {
         return Optional.ofNullable(volumes.get(id)).orElseThrow();
     }
 
-    /** Of all volumes, in the order of their units. */
+    /** The extents of all volumes, in unit order. */
     List<ExtentId> extents() {
         return extents;
     }
@@ -235,7 +235,7 @@ final class World {
         return extents.indexOf(extentOf(mirror));
     }
 
-    /** An extent's mirrors were planned anew; where dropped ones were is kept for late messages. */
+    /** Records an extent's new placement. Old locations are kept for late messages. */
     void planned(ExtentId extent) {
         for (MirrorId mirror : row(extent).mirrors()) {
             metadata.tables().locations().get(mirror).ifPresent(l -> locations.put(mirror, l));
@@ -246,7 +246,7 @@ final class World {
         return Optional.ofNullable(locations.get(mirror)).orElseThrow();
     }
 
-    /** Whether a mirror is on a server that is to be empty. */
+    /** Whether a mirror is on a server that is being drained. */
     boolean drains(MirrorId mirror) {
         return metadata.tables()
                 .servers()
@@ -260,7 +260,7 @@ final class World {
         return server(location(mirror).server()).device();
     }
 
-    /** What a mirror's device holds; empty if it is not there, or is an old image. */
+    /** The stored mirror; empty if it is missing or was restored from an image. */
     Optional<ModelMirror> stored(MirrorId mirror) {
         LocationRow at = location(mirror);
         return Optional.of(server(at.server()).device())
@@ -269,9 +269,9 @@ final class World {
                 .filter(stored -> !stored.fromImage());
     }
 
-    /** The in-sync mirrors of an extent that are there and trust themselves. */
+    /** The in-sync mirrors of an extent that exist and are not suspect. */
     List<ModelMirror> trustedMembers(ExtentId extent) {
-        List<ModelMirror> trusted = new ArrayList<>(); // asked for at every write: no streams
+        List<ModelMirror> trusted = new ArrayList<>(); // hot path: no streams
         for (MirrorId member : row(extent).inSync()) {
             stored(member).filter(m -> !m.standing().suspect()).ifPresent(trusted::add);
         }
@@ -280,7 +280,7 @@ final class World {
 
     /** Every coordinator that has not stepped down. */
     List<CoordinatorEpoch> coordinatorEpochs() {
-        List<CoordinatorEpoch> all = new ArrayList<>(); // asked for at every answer: no streams
+        List<CoordinatorEpoch> all = new ArrayList<>(); // hot path: no streams
         for (Server server : serverList) {
             if (server.process().isPresent()) {
                 server.process().get().coordinatorEpochs().running().forEach(all::add);
@@ -300,7 +300,7 @@ final class World {
         return rng.skewed(Nanos.micros(30), Nanos.millis(2));
     }
 
-    /** Whether faults are over and their consequences too. */
+    /** Whether the faults and their consequences have ended. */
     boolean calm() {
         return calm;
     }
@@ -309,7 +309,7 @@ final class World {
         calm = true;
     }
 
-    /** Whether every volume was served and whole when last looked at, with no faults left. */
+    /** Whether, after the faults, every volume was served and fully redundant at the last check. */
     boolean allIsWell() {
         return allIsWell;
     }

@@ -1,8 +1,8 @@
 /**
- * Whole clusters on one thread from one seed: the real coordinators, mirrors and metadata catalog
- * over a simulated network, simulated disks, drifting clocks and faults, with checkers that stand
- * outside the code (ops/docs/internals/testing.md, "Simulation"). The same seed always runs the
- * same way.
+ * A deterministic simulator that runs whole clusters on one thread from one seed. The real
+ * coordinators, mirrors and metadata catalog run over a simulated network, simulated disks,
+ * drifting clocks and injected faults. Checkers outside that code verify the guarantees
+ * (ops/docs/internals/testing.md, "Simulation").
  */
 @NullMarked
 package io.ashlar.dataplane.simulation;

@@ -28,7 +28,7 @@ class SnapshotMarkTest {
         assertEquals(Optional.of(MARK), SnapshotMark.parse(MARK.toString()));
     }
 
-    /** Which has a volume 7, too, and counts its changes from 1. */
+    /** The other cluster also has a volume 7, and numbers its changes from 1. */
     @Test
     void isNotTakenForOneOfAnotherCluster() {
         ClusterId here = new ClusterId(new UUID(1, 1));
