@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies operators' overrides (protocol.md, "OverrideChanges"; P6). */
+/** Applies operators' overrides (protocol.md, "Overrides"; P6). */
 final class OverrideChanges {
 
     private OverrideChanges() {}
