@@ -59,7 +59,7 @@ public final class AddressChange {
 
     static PeerAddress apply(
             Path directory, List<PeerAddress> to, Optional<List<PeerAddress>> from, Disk disk) {
-        try (PeerDirectory left = PeerDirectory.left(directory)) {
+        try (PeerDirectory left = PeerDirectory.openExisting(directory)) {
             PeerConfig moved = config(left.owner().id(), to, directory);
             AddressChange change = new AddressChange(directory, disk);
             change.log.check(left.mayBeTorn());

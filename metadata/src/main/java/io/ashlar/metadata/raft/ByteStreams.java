@@ -13,7 +13,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 final class ByteStreams {
     static final String SERVICE = "ashlar.Metadata";
 
-    /** For a server's heartbeats: {@link StreamedReads}. */
+    /** For a server's heartbeats: {@link HeartbeatStreamHandler}. */
     static final MethodDescriptor<ByteString, ByteString> READ = method("Read");
 
     /** A window that is stated is not measured, with pings. */

@@ -12,8 +12,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ratis' gRPC with {@link CarefulSender}s and {@link SyncedAnswers}. Ratis makes one by the name of
- * the class.
+ * Ratis' gRPC with {@link GuardedLogAppender}s and {@link DurableAppends}. Ratis makes one by the
+ * name of the class.
  */
 public final class CarefulRpc implements RpcType {
 
@@ -32,7 +32,7 @@ public final class CarefulRpc implements RpcType {
             @Override
             public LogAppender newLogAppender(
                     RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                return new CarefulSender(
+                return new GuardedLogAppender(
                         server,
                         leader,
                         follower,
@@ -46,7 +46,7 @@ public final class CarefulRpc implements RpcType {
                         RollbackCheck.in(parameters)
                                 .map(check -> check.around(guarded))
                                 .orElse(guarded);
-                GrpcServices transport = super.newRaftServerRpc(SyncedAnswers.of(checked));
+                GrpcServices transport = super.newRaftServerRpc(DurableAppends.of(checked));
                 return guard.map(g -> g.around(transport, server)).orElse(transport);
             }
         };

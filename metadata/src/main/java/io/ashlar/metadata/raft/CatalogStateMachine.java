@@ -63,7 +63,7 @@ final class CatalogStateMachine extends BaseStateMachine {
     private final Leadership leadership;
     private final Halt halt;
     private final ChangeMetrics changes = new ChangeMetrics();
-    private final PatientAnswers patient = new PatientAnswers(this::read);
+    private final LongPollQueries longPolls = new LongPollQueries(this::read);
     private final ListQueries lists = new ListQueries();
     private final TableCopies copies;
     private final ReplayBound replay = new ReplayBound();
@@ -235,7 +235,7 @@ final class CatalogStateMachine extends BaseStateMachine {
                             entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
             List<Outcome> outcomes = tables.apply(applied, t -> Chronicle.apply(t, events));
             updateLastAppliedTermIndex(applied.term(), applied.index());
-            patient.look();
+            longPolls.recheck();
             replay.applied(events.size());
             return CompletableFuture.completedFuture(replyTo(transaction, outcomes));
         } catch (RuntimeException e) {
@@ -285,12 +285,14 @@ final class CatalogStateMachine extends BaseStateMachine {
             }
             Ask ask = asks.getFirst();
             if (ask instanceof Ask.Of(Query.AwaitSnapshots query) && leads) {
-                return patient.to(query).thenApply(answer -> message(new Reply.Answered(answer)));
+                return longPolls
+                        .await(query)
+                        .thenApply(answer -> message(new Reply.Answered(answer)));
             }
             if (ask instanceof Ask.Of(Query.CopyTables query) && leads) {
                 return copies.part(query).thenApply(answer -> message(new Reply.Answered(answer)));
             }
-            if (ask instanceof Ask.Of(Query query) && ListQueries.takes(query) && leads) {
+            if (ask instanceof Ask.Of(Query query) && ListQueries.accepts(query) && leads) {
                 return lists.submit(() ->
                         message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
             }

@@ -43,7 +43,7 @@ final class ChangeMetrics {
         metrics.show(
                 "change",
                 kind.getSimpleName(),
-                ChangeReading.class,
-                () -> new ChangeReading(latency.counted()));
+                ChangeSample.class,
+                () -> new ChangeSample(latency.counted()));
     }
 }

@@ -121,7 +121,7 @@ final class CheckpointStorage implements StateMachineStorage {
      *
      * @param transfer what Ratis calls this one
      */
-    void forgetReceivedBut(String transfer) throws IOException {
+    void deleteTransfersExcept(String transfer) throws IOException {
         for (Path received : list(getTmpDir().toPath())) {
             if (!received.getFileName().toString().equals("snapshot-" + transfer)) {
                 FileTree.delete(received);

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 final class CommandReply implements Message {
 
     /** Bytes of a reply that is kept as it is. */
-    static final int SHORT = 512;
+    static final int MAX_CACHED_BYTES = 512;
 
     private static final ByteString PLAN_AGAIN = bytes(new Reply.Stale());
 
@@ -35,7 +35,7 @@ final class CommandReply implements Message {
      */
     static Message of(Reply reply, boolean awaited) {
         ByteString bytes = bytes(reply);
-        if (bytes.size() <= SHORT) {
+        if (bytes.size() <= MAX_CACHED_BYTES) {
             return Message.valueOf(bytes);
         }
         return awaited ? new CommandReply(bytes) : Message.valueOf(PLAN_AGAIN);

@@ -32,7 +32,7 @@ final class ElectionGuard {
     private static final String KEY = ElectionGuard.class.getName();
 
     /** The lease, on clocks whose rates are within 1 % of true. */
-    private static final Duration PROMISE = ReadLease.LENGTH.multipliedBy(102).dividedBy(100);
+    private static final Duration VOTE_DELAY = ReadLease.LENGTH.multipliedBy(102).dividedBy(100);
 
     private final ReadLease lease;
     private final RolledBackPeers rolledBack;
@@ -158,7 +158,7 @@ final class ElectionGuard {
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
             // From the vote on, the former leader's requests are rejected.
             try {
-                TimeUnit.NANOSECONDS.sleep(promiseLeftNanos());
+                TimeUnit.NANOSECONDS.sleep(voteDelayLeftNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("stopped before the vote was sent");
@@ -172,7 +172,7 @@ final class ElectionGuard {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         return request.getPreVote()
                 && candidate.equals(division.getInfo().getLeaderId())
-                && promiseLeftNanos() > 0;
+                && voteDelayLeftNanos() > 0;
     }
 
     private static RequestVoteReplyProto rejection(
@@ -192,7 +192,7 @@ final class ElectionGuard {
         return reply.build();
     }
 
-    private long promiseLeftNanos() {
-        return lastAppend + PROMISE.toNanos() - System.nanoTime();
+    private long voteDelayLeftNanos() {
+        return lastAppend + VOTE_DELAY.toNanos() - System.nanoTime();
     }
 }

@@ -61,17 +61,17 @@ public final class FirstPeer {
             }
             Path log = PeerDirectory.log(config.directory());
             Files.createDirectories(log.resolve("current"));
-            NewBeginning anew = new NewBeginning(at.getEpochSecond());
+            NewBeginning offsets = new NewBeginning(at.getEpochSecond());
             snapshot(
                     config.directory().resolve("tables"),
                     log,
                     begin,
-                    to -> rows.accept(row -> to.accept(anew.of(row))));
+                    to -> rows.accept(row -> to.accept(offsets.of(row))));
             HostPort self = config.self().address();
             SurvivingPeer.elect(log, begin.getTerm(), self);
-            SurvivingPeer.alone(log, begin, self);
+            SurvivingPeer.writeSinglePeerConfiguration(log, begin, self);
             Disk.REAL.syncTree(log);
-            directory.begun();
+            directory.markJoined();
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IO,

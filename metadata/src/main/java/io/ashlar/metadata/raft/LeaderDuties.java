@@ -69,13 +69,13 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private static final long FOLLOWING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A look that fails again for the same reason is no news for a minute. */
-    private static final long TOLD_AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long REPEAT_ERROR_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final PeerConfig config;
     private final Halt halt;
     private final Sessions sessions;
-    private final Backlog backlog;
-    private final Successor successor;
+    private final LogLagDetector backlog;
+    private final SlowLeaderTransfer slowLeader;
     private final Handovers handovers = new Handovers();
     private final Reconnects reconnects = new Reconnects();
     private final Repairs repairs = new Repairs();
@@ -83,12 +83,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private final JobScheduler jobs =
             new JobScheduler(() -> ThreadLocalRandom.current().nextDouble());
     private final Reachability reachability = new Reachability();
-    private final ServerNews serverNews = new ServerNews();
+    private final ProblemLogger problemLogger = new ProblemLogger();
     private final ReadLease lease = new ReadLease();
-    private final PeerLevels levels;
-    private final AgendaWatch agenda;
-    private final OwnCommands own = new OwnCommands(this::propose);
-    private volatile Roster roster = Roster.NONE;
+    private final PeerFeatureLevels levels;
+    private final AgendaUpdater agenda;
+    private final LeaderCommands leaderCommands = new LeaderCommands(this::propose);
+    private volatile GroupMembers members = GroupMembers.NONE;
     private final ProcessProbe probe =
             new ProcessProbe(ProcessProbe::connect, Thread::startVirtualThread);
     private final ClientId self = ClientId.randomId();
@@ -100,7 +100,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     private volatile Optional<RaftServer> server = Optional.empty();
     private volatile Observed observed = Observed.NOTHING;
     private Optional<LiveTables> tables = Optional.empty();
-    private final Bulletin bulletin = new Bulletin();
+    private final GroupEventLogger groupEvents = new GroupEventLogger();
     private final Map<ServerId, Long> ended = new HashMap<>();
     private long ledTerm = -1;
 
@@ -111,17 +111,21 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         this.config = config;
         this.halt = halt;
         this.sessions = new Sessions(config.sessionTerm());
-        this.backlog = new Backlog(config.sessionTerm().toNanos() / 4);
+        this.backlog = new LogLagDetector(config.sessionTerm().toNanos() / 4);
         this.timer = new DutyTimer(config.sessionTerm());
-        this.successor = new Successor(config.id());
-        this.agenda = new AgendaWatch(config.id());
-        this.levels = new PeerLevels(new Inquiry(config.tls())::level, Thread::startVirtualThread);
+        this.slowLeader = new SlowLeaderTransfer(config.id());
+        this.agenda = new AgendaUpdater(config.id());
+        this.levels =
+                new PeerFeatureLevels(
+                        new GroupAdminClient(config.tls())::featureLevel,
+                        Thread::startVirtualThread);
 
         this.ticker =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().name(config.id() + "-duties").daemon().factory());
         this.peerReconnect =
-                new PeerReconnect(this::others, this::led, PeerReconnect::listens, this::reconnect);
+                new PeerReconnect(
+                        this::others, this::hasLeader, PeerReconnect::listens, this::reconnect);
     }
 
     /** To be told of the servers' heartbeat streams. */
@@ -140,15 +144,15 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             tables = Optional.of(live);
         }
         server = Optional.of(running);
-        ticker.execute(this::lookUntilClosed);
+        ticker.execute(this::pollUntilClosed);
     }
 
-    private void lookUntilClosed() {
+    private void pollUntilClosed() {
         try {
             while (!ticker.isShutdown()) {
                 tick();
-                if (timer.await(findPeers())) {
-                    heardNobody();
+                if (timer.await(reconnectPeers())) {
+                    restartSessions();
                 }
             }
         } catch (InterruptedException e) {
@@ -157,7 +161,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     /** Servers are not to blame for a pause of this peer. */
-    private void heardNobody() {
+    private void restartSessions() {
         sessions.restart();
     }
 
@@ -165,13 +169,13 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         if (division().filter(DivisionInfo::isLeader).isPresent()) {
             return timer.intervalNanos();
         }
-        return led() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
+        return hasLeader() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
     }
 
     /** Returns the nanoseconds until the next look. */
-    private long findPeers() {
+    private long reconnectPeers() {
         try {
-            peerReconnect.look();
+            peerReconnect.poll();
             return pauseNanos();
         } catch (RuntimeException | Error e) { // thrown on, it would be the last look
             LOG.error("{}: looking for the other peers failed", config.id(), e);
@@ -179,7 +183,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         }
     }
 
-    private boolean led() {
+    private boolean hasLeader() {
         return division().filter(d -> d.getLeaderId() != null).isPresent();
     }
 
@@ -194,20 +198,20 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     /** The group by the log; it may have changed since this peer was configured. */
-    private Roster roster() {
+    private GroupMembers members() {
         List<RaftPeer> peers =
                 member().map(division -> List.copyOf(division.getRaftConf().getAllPeers()))
                         .orElse(List.of());
-        Roster known = roster;
+        GroupMembers known = members;
         if (!known.peers().equals(peers)) {
-            known = Roster.of(peers, new PeerNames(config.peers()));
-            roster = known;
+            known = GroupMembers.of(peers, new PeerNames(config.peers()));
+            members = known;
         }
         return known;
     }
 
     private List<HostPort> others() {
-        return roster().named().keySet().stream()
+        return members().named().keySet().stream()
                 .filter(address -> !address.equals(config.self().address()))
                 .toList();
     }
@@ -288,22 +292,22 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public GroupState group(long appliedIndex) {
-        Roster now = roster();
+        GroupMembers now = members();
         return new GroupState(
                 now.names(), leader(now).orElse(""), appliedIndex, config.sessionTerm(), observed);
     }
 
-    private Optional<String> leader(Roster now) {
+    private Optional<String> leader(GroupMembers now) {
         return division().map(DivisionInfo::getLeaderId).map(now.ids()::get);
     }
 
     private void tick() {
         try {
             checkAlive();
-            own.propose(due(), System.nanoTime());
+            leaderCommands.propose(due(), System.nanoTime());
         } catch (RuntimeException | Error e) { // thrown on, it would be the last look
             long now = System.nanoTime();
-            if (!failure.equals(e.toString()) || now - failedAt > TOLD_AGAIN_NANOS) {
+            if (!failure.equals(e.toString()) || now - failedAt > REPEAT_ERROR_NANOS) {
                 failure = e.toString();
                 failedAt = now;
                 LOG.error("{}: the duties of a peer wait", config.id(), e);
@@ -326,13 +330,13 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private synchronized List<Command> due() {
         if (!leads()) {
-            tell();
+            logGroupEvents();
             observed = Observed.NOTHING;
             return tables.orElseThrow().read(this::watch);
         }
         boolean planning = timer.beginPoll();
         if (planning) {
-            tell();
+            logGroupEvents();
         }
         long term = division().orElseThrow().getCurrentTerm();
         if (term != ledTerm) {
@@ -344,29 +348,29 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             reachability.restart();
             levels.restart();
             agenda.restart();
-            successor.restart(System.nanoTime());
+            slowLeader.restart(System.nanoTime());
         }
         Division division = member().orElseThrow();
         long now = System.nanoTime();
-        successor.look(server.orElseThrow(), division, now);
-        if (hearsNobody(division, now)) {
+        slowLeader.poll(server.orElseThrow(), division, now);
+        if (isApplyStalled(division, now)) {
             sessions.restart();
         }
         List<Command> due = tables.orElseThrow().read(view -> due(view, planning));
         long applied = division.getInfo().getLastAppliedIndex();
-        agenda.look(tables.orElseThrow(), applied, observed);
+        agenda.poll(tables.orElseThrow(), applied, observed);
         return due;
     }
 
     /** Heartbeats are reads, and wait for what is committed: while a snapshot is made, say. */
-    private boolean hearsNobody(Division division, long now) {
+    private boolean isApplyStalled(Division division, long now) {
         return backlog.isLate(
                 division.getRaftLog().getLastCommittedIndex(),
                 division.getInfo().getLastAppliedIndex(),
                 now);
     }
 
-    private void tell() {
+    private void logGroupEvents() {
         PeerNames names = new PeerNames(config.peers());
         SortedMap<String, Boolean> others = new TreeMap<>();
         division()
@@ -377,17 +381,19 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .forEach(other ->
                         others.put(
                                 names.id(HostPort.parse(other.getId().getAddress())),
-                                other.getLastRpcElapsedTimeMs() < Bulletin.MOMENT.toMillis()));
-        for (Bulletin.News news : bulletin.look(leader(roster()), others, System.nanoTime())) {
-            if (news.isTrouble()) {
-                explain(news.text());
+                                other.getLastRpcElapsedTimeMs()
+                                        < GroupEventLogger.GRACE_PERIOD.toMillis()));
+        for (GroupEventLogger.Line line :
+                groupEvents.poll(leader(members()), others, System.nanoTime())) {
+            if (line.isWarning()) {
+                warnWithPeerStates(line.text());
             } else {
-                LOG.info("{}: {}", config.id(), news.text());
+                LOG.info("{}: {}", config.id(), line.text());
             }
         }
     }
 
-    private void explain(String trouble) {
+    private void warnWithPeerStates(String warning) {
         PeerSurvey survey = new MetadataGroup(others(), config.tls()).survey();
         var _ =
                 survey.over()
@@ -395,7 +401,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                                 LOG.warn(
                                         "{}: {}: {}",
                                         config.id(),
-                                        trouble,
+                                        warning,
                                         survey.peers().stream()
                                                 .map(PeerState::toString)
                                                 .collect(Collectors.joining(", "))));
@@ -417,10 +423,10 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             due.addAll(repairs.due(view, observed.cutOff(), now));
             due.addAll(schedules.due(view, observed.reports(), System.currentTimeMillis(), now));
             due.addAll(jobs.due(view, observed.nowMillis(), now));
-            serverNews.post(Reader.problems(view, observed));
+            problemLogger.update(Reader.problems(view, observed));
         }
-        probe.learn(view.servers().rows());
-        probe.knock(
+        probe.probeNew(view.servers().rows());
+        probe.probeQuiet(
                 sessions.quiet(view, now).stream().filter(row -> !streams.has(row)).toList(),
                 row -> ended(row, now));
         return due;
@@ -428,11 +434,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     private Observed observe(TablesView view, long now) {
         if (view.tally().level() < Event.LEVEL) { // else the log says that all know it
-            levels.look(others(), now);
+            levels.poll(others(), now);
         }
         Map<String, Integer> known = new HashMap<>();
         HostPort here = config.self().address();
-        roster().named()
+        members()
+                .named()
                 .forEach((address, name) ->
                         known.put(name, address.equals(here) ? Event.LEVEL : levels.of(address)));
         Map<ServerId, ServerReport> reports = reachability.reports(view);
@@ -446,12 +453,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     /** Called at each look until the log says so, too. */
     void ended(ServerRow row, long since) {
-        boolean isNews;
+        boolean isNew;
         synchronized (this) {
             sessions.ended(row, since);
-            isNews = !Objects.equals(ended.put(row.id(), row.nonce()), row.nonce());
+            isNew = !Objects.equals(ended.put(row.id(), row.nonce()), row.nonce());
         }
-        if (isNews) {
+        if (isNew) {
             LOG.info(
                     "{}: the process of {} has ended: nobody listens there", config.id(), row.id());
         }

@@ -41,7 +41,7 @@ final class ListQueries implements AutoCloseable {
     }
 
     /** Whether the cost of a query grows with the cluster, and no client's I/O waits for it. */
-    static boolean takes(Query query) {
+    static boolean accepts(Query query) {
         return query instanceof Query.ListVolumes
                 || query instanceof Query.ListSnapshots
                 || query instanceof Query.ListSchedules
@@ -55,7 +55,7 @@ final class ListQueries implements AutoCloseable {
     /** Fails with {@link ReadException}, which clients retry, if the query is dropped. */
     <T> CompletableFuture<T> submit(Supplier<T> query) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        long deadline = clock.getAsLong() + Settings.REQUEST_TIMEOUT.toNanos();
+        long deadline = clock.getAsLong() + RatisSettings.REQUEST_TIMEOUT.toNanos();
         try {
             executor.execute(() -> {
                 if (executor.isShutdown() || clock.getAsLong() - deadline > 0) {

@@ -28,29 +28,29 @@ final class LogFile {
             Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))(?:\\.[^.]*)?");
 
     /** Ratis syncs after so many entries at the latest: of more a power cut takes none. */
-    static final int UNSYNCED = 128;
+    static final int MAX_UNSYNCED_ENTRIES = 128;
 
     /** What a disk writes whole or not at all. */
     private static final int SECTOR = 512;
 
     /** So many zeros are no accident. */
-    private static final int LOST = 8;
+    private static final int LOST_SECTOR_ZEROS = 8;
 
     /** The most bytes of an entry's length. */
-    private static final int LENGTH = 4;
+    private static final int MAX_LENGTH_BYTES = 4;
 
     /** Of the entry's first field, its term. */
     private static final byte FIRST_TAG = 1 << 3;
 
     private final Name name;
     private final byte[] bytes;
-    private final long sound;
+    private final long validEntries;
     private final int end;
 
-    private LogFile(Name name, byte[] bytes, long sound, int end) {
+    private LogFile(Name name, byte[] bytes, long validEntries, int end) {
         this.name = name;
         this.bytes = bytes;
-        this.sound = sound;
+        this.validEntries = validEntries;
         this.end = end;
     }
 
@@ -92,15 +92,15 @@ final class LogFile {
         byte[] bytes = Files.readAllBytes(name.path());
         int header = SegmentedRaftLogFormat.getHeaderLength();
         int at = Math.min(header, bytes.length);
-        long sound = 0;
+        long validEntries = 0;
         if (ByteBuffer.wrap(bytes, 0, Math.min(header, bytes.length))
                 .equals(SegmentedRaftLogFormat.getHeaderBytebuffer())) {
-            long most = name.count();
-            for (int next; sound < most && (next = next(bytes, at)) > at; at = next) {
-                sound++;
+            long expected = name.count();
+            for (int next; validEntries < expected && (next = next(bytes, at)) > at; at = next) {
+                validEntries++;
             }
         }
-        return new LogFile(name, bytes, sound, at);
+        return new LogFile(name, bytes, validEntries, at);
     }
 
     /** Where the whole entry ends that begins here; here, if none does. */
@@ -132,7 +132,7 @@ final class LogFile {
         while (body < bytes.length && bytes[body] < 0) {
             body++;
         }
-        return body < bytes.length && body - at < LENGTH ? body + 1 : at;
+        return body < bytes.length && body - at < MAX_LENGTH_BYTES ? body + 1 : at;
     }
 
     /** What it is to hold. */
@@ -141,8 +141,8 @@ final class LogFile {
     }
 
     /** How many entries from its beginning on are whole. */
-    long sound() {
-        return sound;
+    long validEntries() {
+        return validEntries;
     }
 
     /** Where the last of these ends. */
@@ -151,8 +151,8 @@ final class LogFile {
     }
 
     /** Whether it holds what it is to hold, and nothing else, as a log that was closed does. */
-    boolean isWhole() {
-        return name.isOpen() ? end == bytes.length : sound == name.count();
+    boolean isComplete() {
+        return name.isOpen() ? end == bytes.length : validEntries == name.count();
     }
 
     /** Whether only the room for more follows the whole entries. */
@@ -172,7 +172,8 @@ final class LogFile {
         }
         int later = entryFrom(end);
         if (later < bytes.length) {
-            return lacksASector(later) && lastIndex(later) - name.first() - sound < UNSYNCED;
+            return lacksASector(later)
+                    && lastIndex(later) - name.first() - validEntries < MAX_UNSYNCED_ENTRIES;
         }
         int size = size(bytes, end);
         if (size == 0) {
@@ -202,7 +203,7 @@ final class LogFile {
 
     private boolean lacksASector(int until) {
         for (int next = (end / SECTOR + 1) * SECTOR; next <= until; next += SECTOR) {
-            if (isZero(Math.max(end, next - LOST), next)) {
+            if (isZero(Math.max(end, next - LOST_SECTOR_ZEROS), next)) {
                 return true;
             }
         }
@@ -213,8 +214,11 @@ final class LogFile {
      * Whether it ends behind a whole entry, but before the one that its name promises. Ratis drops
      * entries that another leader has overruled: it makes the file shorter, then renames it.
      */
-    boolean isCutClean() {
-        return !name.isOpen() && sound > 0 && sound < name.count() && end == bytes.length;
+    boolean isTruncatedAtEntry() {
+        return !name.isOpen()
+                && validEntries > 0
+                && validEntries < name.count()
+                && end == bytes.length;
     }
 
     private boolean isZero(int from, int to) {
@@ -227,7 +231,7 @@ final class LogFile {
     }
 
     /** The last whole entry, of one at least. */
-    TermIndex lastSound() throws IOException {
+    TermIndex lastValid() throws IOException {
         int entry = SegmentedRaftLogFormat.getHeaderLength();
         for (int next; (next = next(bytes, entry)) < end; ) {
             entry = next;
@@ -266,7 +270,7 @@ final class LogFile {
     }
 
     /** The header and the whole entries. */
-    byte[] soundBytes() {
+    byte[] validBytes() {
         return Arrays.copyOf(bytes, end);
     }
 }

@@ -49,11 +49,11 @@ final class LogFiles {
         List<LogFile.Name> names = names();
         for (LogFile.Name name : names) {
             LogFile file = LogFile.read(name);
-            boolean cut = file.isCutClean() && name.equals(names.getLast());
-            if (!file.isWhole() && !(torn && (cut || file.isTorn()))) {
+            boolean truncated = file.isTruncatedAtEntry() && name.equals(names.getLast());
+            if (!file.isComplete() && !(torn && (truncated || file.isTorn()))) {
                 throw damaged(file);
             }
-            if (cut) {
+            if (truncated) {
                 Files.move(name.path(), directory.resolve(name.upTo(next(file) - 1)));
                 disk.sync(directory);
             }
@@ -61,22 +61,22 @@ final class LogFiles {
                 if (!file.endsInZeros()) {
                     LOG.info("{}: entry {} was never finished", name.path(), next(file));
                 }
-                keepSound(file);
+                keepValidEntries(file);
             }
         }
         if (torn) {
-            forgetIfBehind();
+            deleteIfBehindSnapshot();
         }
     }
 
     /** Whether Ratis has closed it: it does not where its thread is interrupted. */
     boolean isClosed() throws IOException {
         List<LogFile.Name> names = names();
-        return names.isEmpty() || LogFile.read(names.getLast()).isWhole();
+        return names.isEmpty() || LogFile.read(names.getLast()).isComplete();
     }
 
     /** Ratis does not go on with a log that ends before the newest snapshot; that has it all. */
-    private void forgetIfBehind() throws IOException {
+    private void deleteIfBehindSnapshot() throws IOException {
         Optional<TermIndex> snapshot = CheckpointStorage.newest(root);
         if (snapshot.isPresent()
                 && end().filter(end -> end.getIndex() >= snapshot.get().getIndex()).isEmpty()) {
@@ -88,7 +88,7 @@ final class LogFiles {
     }
 
     private static long next(LogFile file) {
-        return file.name().first() + file.sound();
+        return file.name().first() + file.validEntries();
     }
 
     private static StorageException damaged(LogFile file) {
@@ -103,10 +103,10 @@ final class LogFiles {
         Optional<TermIndex> end = Optional.empty();
         for (LogFile.Name name : names()) {
             LogFile file = LogFile.read(name);
-            if (file.sound() > 0) {
-                end = Optional.of(file.lastSound());
+            if (file.validEntries() > 0) {
+                end = Optional.of(file.lastValid());
             }
-            if (!file.isWhole()) {
+            if (!file.isComplete()) {
                 break;
             }
         }
@@ -114,33 +114,33 @@ final class LogFiles {
     }
 
     /** Gives up the first damaged entry and all that follow it. */
-    void cut() throws IOException {
+    void truncateAtDamage() throws IOException {
         List<LogFile.Name> names = names();
         for (int i = 0; i < names.size(); i++) {
             LogFile file = LogFile.read(names.get(i));
-            if (!file.isWhole()) {
+            if (!file.isComplete()) {
                 // The last first, and the damage at the end: whoever is interrupted can begin
                 // again.
                 for (LogFile.Name later : names.subList(i + 1, names.size()).reversed()) {
                     Files.delete(later.path());
                     disk.sync(directory);
                 }
-                keepSound(file);
+                keepValidEntries(file);
                 break;
             }
         }
         disk.sync(directory);
-        forgetIfBehind();
+        deleteIfBehindSnapshot();
     }
 
     /** Only the whole entries; more may come behind them. */
-    private void keepSound(LogFile file) throws IOException {
+    private void keepValidEntries(LogFile file) throws IOException {
         Path old = file.name().path();
         Path open = directory.resolve("log_inprogress_" + file.name().first());
-        if (file.sound() > 0) {
+        if (file.validEntries() > 0) {
             replace(file, open);
         }
-        if (file.sound() == 0 || !old.equals(open)) {
+        if (file.validEntries() == 0 || !old.equals(open)) {
             Files.delete(old);
         }
     }
@@ -148,7 +148,7 @@ final class LogFiles {
     private void replace(LogFile file, Path target) throws IOException {
         Path next = directory.resolve("mended");
         // 1. complete and durable under another name, 2. renamed: either one or the other is there.
-        Files.write(next, file.soundBytes());
+        Files.write(next, file.validBytes());
         disk.sync(next);
         Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
         disk.sync(directory);

@@ -27,14 +27,14 @@ public final class Membership {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final int ATTEMPTS = 20;
-    private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long RETRY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /** While the lead changes hands, changes wait: who lacks more entries is not to have it. */
-    private static final long ALMOST = 1_000;
+    private static final long MAX_TRANSFER_LAG = 1_000;
 
     private final List<HostPort> known;
     private final Optional<TlsFiles> tls;
-    private final Inquiry inquiry;
+    private final GroupAdminClient admin;
 
     /**
      * Who leads now.
@@ -53,7 +53,7 @@ public final class Membership {
     public Membership(List<HostPort> known, Optional<TlsFiles> tls) {
         this.known = List.copyOf(known);
         this.tls = tls;
-        this.inquiry = new Inquiry(tls);
+        this.admin = new GroupAdminClient(tls);
     }
 
     /**
@@ -69,17 +69,17 @@ public final class Membership {
     public Strength remove(HostPort gone, boolean acceptRisk) {
         boolean asked = false;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Map<HostPort, Word> words = inquiry.look(known);
-            Optional<Word.Member> leader = Inquiry.leader(words);
+            Map<HostPort, GroupInfo> infos = admin.poll(known);
+            Optional<GroupInfo.Member> leader = GroupAdminClient.leader(infos);
             if (leader.isPresent()) {
                 List<RaftPeer> peers = leader.get().peers();
-                List<RaftPeer> rest =
+                List<RaftPeer> remaining =
                         peers.stream().filter(peer -> !Group.address(peer).equals(gone)).toList();
-                Strength left = Strength.of(rest, words);
-                if (asked && rest.size() == peers.size()) {
+                Strength left = Strength.of(remaining, infos);
+                if (asked && remaining.size() == peers.size()) {
                     return left;
                 }
-                check(gone, peers, rest);
+                check(gone, peers, remaining);
                 if (left.spare() < 0 && !acceptRisk) {
                     throw new StorageException(
                             ErrorCode.CONFLICT,
@@ -88,24 +88,24 @@ public final class Membership {
                 }
                 asked = true;
                 try {
-                    inquiry.change(leader.get(), rest);
+                    admin.change(leader.get(), remaining);
                 } catch (IOException e) {
                     LOG.debug("{} is not taken out yet", gone, e);
                 }
             }
-            LockSupport.parkNanos(PAUSE);
+            LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
         }
-        throw unled();
+        throw noLeader();
     }
 
-    private static void check(HostPort gone, List<RaftPeer> peers, List<RaftPeer> rest) {
-        if (rest.size() == peers.size()) {
+    private static void check(HostPort gone, List<RaftPeer> peers, List<RaftPeer> remaining) {
+        if (remaining.size() == peers.size()) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
                     "%s is no metadata peer: these are %s"
                             .formatted(gone, peers.stream().map(Group::address).toList()));
         }
-        if (rest.isEmpty()) {
+        if (remaining.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID, gone + " is the only metadata peer and holds everything");
         }
@@ -120,14 +120,14 @@ public final class Membership {
     public Strength add(PeerAddress peer) {
         List<HostPort> others =
                 known.stream().filter(address -> !address.equals(peer.address())).toList();
-        Newcomer newcomer = new Newcomer(peer, talk(others, Membership::names));
+        JoinDiagnosis diagnosis = new JoinDiagnosis(peer, withClient(others, Membership::names));
         while (true) {
-            Map<HostPort, Word> words = inquiry.look(others);
-            Word.Member leader = Inquiry.leader(words).orElseThrow(this::unled);
-            if (newcomer.isIn(leader, inquiry.greet(peer.address()), System.nanoTime())) {
-                return Strength.of(leader.peers(), words);
+            Map<HostPort, GroupInfo> infos = admin.poll(others);
+            GroupInfo.Member leader = GroupAdminClient.leader(infos).orElseThrow(this::noLeader);
+            if (diagnosis.hasJoined(leader, admin.probeAndAsk(peer.address()), System.nanoTime())) {
+                return Strength.of(leader.peers(), infos);
             }
-            LockSupport.parkNanos(PAUSE);
+            LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
         }
     }
 
@@ -139,29 +139,29 @@ public final class Membership {
      *     lead now
      */
     public Lead transfer(String name) {
-        return talk(known, client -> transfer(client, find(name, names(client))));
+        return withClient(known, client -> transfer(client, find(name, names(client))));
     }
 
     private Lead transfer(RaftMetadataClient client, HostPort to) {
-        Map<HostPort, Word> words = inquiry.look(known);
-        Word.Member leader = Inquiry.leader(words).orElseThrow(this::unled);
+        Map<HostPort, GroupInfo> infos = admin.poll(known);
+        GroupInfo.Member leader = GroupAdminClient.leader(infos).orElseThrow(this::noLeader);
         Duration pause = Duration.ZERO;
         if (!leader.id().equals(Group.peerId(to))) {
-            if (!(words.get(to) instanceof Word.Member able)
-                    || able.log().last() + ALMOST < leader.log().committed()) {
+            if (!(infos.get(to) instanceof GroupInfo.Member target)
+                    || target.log().last() + MAX_TRANSFER_LAG < leader.log().committed()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
                         to + " cannot lead now: see 'ashlar status' for what it lacks");
             }
             pause = handOver(client, leader, to);
         }
-        return new Lead(to, pause, Strength.of(leader.peers(), words));
+        return new Lead(to, pause, Strength.of(leader.peers(), infos));
     }
 
     /** Asks the group all the while, as its clients do. */
-    private Duration handOver(RaftMetadataClient client, Word.Member leader, HostPort to) {
+    private Duration handOver(RaftMetadataClient client, GroupInfo.Member leader, HostPort to) {
         CompletableFuture<Optional<IOException>> failure =
-                CompletableFuture.supplyAsync(() -> inquiry.transfer(leader, to));
+                CompletableFuture.supplyAsync(() -> admin.transfer(leader, to));
         long longest = 0;
         boolean over;
         do {
@@ -204,14 +204,14 @@ public final class Membership {
         };
     }
 
-    private <T> T talk(List<HostPort> to, Function<RaftMetadataClient, T> words) {
+    private <T> T withClient(List<HostPort> to, Function<RaftMetadataClient, T> action) {
         try (RaftMetadataClient client =
                 new RaftMetadataClient(to, RaftMetadataClient.DEFAULT_LIMIT, tls)) {
-            return words.apply(client);
+            return action.apply(client);
         }
     }
 
-    private StorageException unled() {
+    private StorageException noLeader() {
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "the metadata group at %s has no leader, or its peers do not agree: check that a majority of them runs"

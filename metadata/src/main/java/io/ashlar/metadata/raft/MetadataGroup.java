@@ -17,7 +17,7 @@ public final class MetadataGroup {
             EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
     private final List<HostPort> known;
-    private final Inquiry inquiry;
+    private final GroupAdminClient admin;
 
     /**
      * A group.
@@ -27,12 +27,12 @@ public final class MetadataGroup {
      */
     public MetadataGroup(List<HostPort> known, Optional<TlsFiles> tls) {
         this.known = List.copyOf(known);
-        this.inquiry = new Inquiry(tls);
+        this.admin = new GroupAdminClient(tls);
     }
 
     /** Begins to ask each peer what it does. */
     public PeerSurvey survey() {
-        return inquiry.survey(known);
+        return admin.survey(known);
     }
 
     /**

@@ -27,18 +27,18 @@ public final class MetadataPeer implements AutoCloseable {
     private final PeerDirectory directory;
     private final LeaderDuties duties;
     private final RaftServer server;
-    private final Optional<Admission> admission;
+    private final Optional<GroupJoiner> admission;
     private final ElectionGuard guard;
-    private final PeerWatch watch;
+    private final PeerWatchdog watch;
 
     private MetadataPeer(
             PeerConfig config,
             PeerDirectory directory,
             LeaderDuties duties,
             RaftServer server,
-            Optional<Admission> admission,
+            Optional<GroupJoiner> admission,
             ElectionGuard guard,
-            PeerWatch watch) {
+            PeerWatchdog watch) {
         this.config = config;
         this.directory = directory;
         this.duties = duties;
@@ -89,13 +89,13 @@ public final class MetadataPeer implements AutoCloseable {
             server.start();
 
             Runnable begin = () -> duties.start(guard.around(server), machine.tables());
-            Optional<Admission> admission = Optional.empty();
+            Optional<GroupJoiner> admission = Optional.empty();
             if (directory.wasEmpty()) {
-                admission = Optional.of(new Admission(config, directory, server, halt, begin));
+                admission = Optional.of(new GroupJoiner(config, directory, server, halt, begin));
             } else {
                 begin.run();
             }
-            PeerWatch watch = new PeerWatch(config, server, commits, guard::isReached, halt);
+            PeerWatchdog watch = new PeerWatchdog(config, server, commits, guard::isReached, halt);
             return new MetadataPeer(config, directory, duties, server, admission, guard, watch);
         } catch (IOException | RuntimeException e) {
             duties.close();
@@ -129,16 +129,16 @@ public final class MetadataPeer implements AutoCloseable {
             LeaderDuties duties,
             ElectionGuard guard)
             throws IOException {
-        OwnService service = new OwnService(duties.streams());
-        Parameters parameters = Settings.parameters(config.tls());
+        HeartbeatService service = new HeartbeatService(duties.streams());
+        Parameters parameters = RatisSettings.parameters(config.tls());
         RollbackCheck check =
                 new RollbackCheck(
                         duties.lease(), () -> machine.tables().read(view -> view.cluster().id()));
         RaftServer.Builder builder =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(config.self().address()))
-                        .setProperties(Settings.peer(config))
-                        .setParameters(service.offeredWith(check.into(guard.into(parameters))))
+                        .setProperties(RatisSettings.peer(config))
+                        .setParameters(service.addTo(check.into(guard.into(parameters))))
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {
@@ -148,7 +148,7 @@ public final class MetadataPeer implements AutoCloseable {
                             directory.owner().peers().stream().map(PeerAddress::address).toList()));
         }
         RaftServer server = builder.build();
-        service.answerFrom(guard.around(server));
+        service.setServer(guard.around(server));
         return server;
     }
 
@@ -179,7 +179,7 @@ public final class MetadataPeer implements AutoCloseable {
 
     /** Whether it is part of the group's majority; one that began with an empty disk is not yet. */
     public boolean isMember() {
-        return admission.map(Admission::isOver).orElse(true);
+        return admission.map(GroupJoiner::hasJoined).orElse(true);
     }
 
     /** For tests that take part in its elections. */
@@ -195,7 +195,7 @@ public final class MetadataPeer implements AutoCloseable {
     /** Takes its time to finish what it has begun: about a second. */
     @Override
     public void close() {
-        admission.ifPresent(Admission::close);
+        admission.ifPresent(GroupJoiner::close);
         watch.close();
         duties.close();
         try {

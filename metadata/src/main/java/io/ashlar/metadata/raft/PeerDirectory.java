@@ -69,7 +69,7 @@ final class PeerDirectory implements AutoCloseable {
      *
      * @throws StorageException {@code NOT_FOUND} if no log has begun there
      */
-    static PeerDirectory left(Path directory) {
+    static PeerDirectory openExisting(Path directory) {
         try {
             if (Files.exists(directory.resolve(NEW)) || !Files.isDirectory(log(directory))) {
                 throw new StorageException(
@@ -125,8 +125,8 @@ final class PeerDirectory implements AutoCloseable {
         if (empty) {
             // 1. nothing here counts, 2. what an earlier attempt left is gone, 3. it is ours.
             DurableFile.replace(directory.resolve(NEW), "");
-            for (String left : List.of("raft", "tables", KnownCommits.FILE)) {
-                FileTree.delete(directory.resolve(left));
+            for (String leftover : List.of("raft", "tables", KnownCommits.FILE)) {
+                FileTree.delete(directory.resolve(leftover));
             }
             DurableFile.replace(directory.resolve(PEER), text(config));
         }
@@ -207,7 +207,7 @@ final class PeerDirectory implements AutoCloseable {
     }
 
     /** From now on what the log holds counts, and is kept. */
-    void begun() throws IOException {
+    void markJoined() throws IOException {
         Files.delete(directory.resolve(NEW));
         DurableFile.syncNames(directory);
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class PeerMetrics implements Export {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
-    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Files change without the log, too: RocksDB compacts. */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -35,7 +35,7 @@ final class PeerMetrics implements Export {
     /** While this stays the same, so does all that is shown, but for file sizes and backup ages. */
     private record State(
             boolean leading,
-            boolean led,
+            boolean leaderKnown,
             long term,
             long written,
             long committed,
@@ -46,10 +46,10 @@ final class PeerMetrics implements Export {
     private final PeerConfig config;
     private final RaftServer server;
     private final BooleanSupplier leads;
-    private final Instances<GroupReading> peers;
-    private final Instances<ClusterReading> clusters;
-    private final Instances<ServerReading> servers;
-    private final Instances<BackupReading> backups;
+    private final Instances<GroupSample> peers;
+    private final Instances<ClusterSample> clusters;
+    private final Instances<ServerSample> servers;
+    private final Instances<BackupSample> backups;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<State> shown = Optional.empty();
     private long shownAt;
@@ -59,24 +59,24 @@ final class PeerMetrics implements Export {
         this.config = config;
         this.server = server;
         this.leads = leads;
-        this.peers = new Instances<>(metrics, "metadata", GroupReading.class);
-        this.clusters = new Instances<>(metrics, "cluster", ClusterReading.class);
-        this.servers = new Instances<>(metrics, "server", ServerReading.class);
-        this.backups = new Instances<>(metrics, "backup", BackupReading.class);
+        this.peers = new Instances<>(metrics, "metadata", GroupSample.class);
+        this.clusters = new Instances<>(metrics, "cluster", ClusterSample.class);
+        this.servers = new Instances<>(metrics, "server", ServerSample.class);
+        this.backups = new Instances<>(metrics, "backup", BackupSample.class);
         Thread.ofPlatform().daemon().name(config.id() + "-metrics").start(this::run);
     }
 
     private void run() {
         try {
             do {
-                look();
-            } while (!closed.await(EVERY_NANOS, TimeUnit.NANOSECONDS));
+                poll();
+            } while (!closed.await(POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void look() {
+    private void poll() {
         try {
             RaftServer.Division division = server.getDivision(Group.ID);
             State state = state(division);
@@ -107,23 +107,23 @@ final class PeerMetrics implements Export {
     }
 
     private void show(RaftServer.Division division, State state) throws IOException {
-        peers.update(Map.of(config.id(), reading(division, state)));
+        peers.update(Map.of(config.id(), sample(division, state)));
         if (division.getStateMachine() instanceof CatalogStateMachine machine) {
             machine.changes().showIn(metrics);
             LiveTables tables = machine.tables();
             clusters.update(
-                    state.leading ? Map.of("cluster", tables.read(ClusterReading::of)) : Map.of());
-            servers.update(state.leading ? tables.read(ServerReading::of) : Map.of());
+                    state.leading ? Map.of("cluster", tables.read(ClusterSample::of)) : Map.of());
+            servers.update(state.leading ? tables.read(ServerSample::of) : Map.of());
             long now = System.currentTimeMillis();
             backups.update(
-                    state.leading ? tables.read(view -> BackupReading.of(view, now)) : Map.of());
+                    state.leading ? tables.read(view -> BackupSample.of(view, now)) : Map.of());
         }
     }
 
-    private GroupReading reading(RaftServer.Division division, State state) throws IOException {
-        return new GroupReading(
+    private GroupSample sample(RaftServer.Division division, State state) throws IOException {
+        return new GroupSample(
                 state.leading,
-                state.led,
+                state.leaderKnown,
                 state.term,
                 division.getRaftConf().getAllPeers().size(),
                 state.written,

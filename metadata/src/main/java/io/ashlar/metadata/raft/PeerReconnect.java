@@ -26,38 +26,38 @@ final class PeerReconnect {
     private static final int CONNECT_MILLIS = 200;
 
     private final Supplier<List<HostPort>> others;
-    private final BooleanSupplier led;
+    private final BooleanSupplier hasLeader;
     private final Predicate<HostPort> listens;
     private final Consumer<HostPort> reconnect;
-    private final Set<HostPort> away = new HashSet<>();
+    private final Set<HostPort> unreachable = new HashSet<>();
 
     /**
      * @param others the other peers of the group as it is now
-     * @param led whether this peer knows a leader
+     * @param hasLeader whether this peer knows a leader
      * @param listens whether a peer accepts connections
      * @param reconnect makes Ratis forget its connection to a peer, and how long it meant to wait
      */
     PeerReconnect(
             Supplier<List<HostPort>> others,
-            BooleanSupplier led,
+            BooleanSupplier hasLeader,
             Predicate<HostPort> listens,
             Consumer<HostPort> reconnect) {
         this.others = others;
-        this.led = led;
+        this.hasLeader = hasLeader;
         this.listens = listens;
         this.reconnect = reconnect;
     }
 
     /** To be called several times an election timeout while nobody leads. */
-    void look() {
-        if (led.getAsBoolean()) {
-            away.clear();
+    void poll() {
+        if (hasLeader.getAsBoolean()) {
+            unreachable.clear();
             return;
         }
         for (HostPort other : others.get()) {
             if (!listens.test(other)) {
-                away.add(other);
-            } else if (away.remove(other)) {
+                unreachable.add(other);
+            } else if (unreachable.remove(other)) {
                 LOG.info("{} listens again", other);
                 reconnect.accept(other);
             }

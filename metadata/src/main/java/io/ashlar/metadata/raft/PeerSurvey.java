@@ -17,15 +17,15 @@ import java.util.function.Function;
  */
 public final class PeerSurvey {
 
-    private final Function<HostPort, Word> ask;
-    private final Map<HostPort, Word> words = new HashMap<>();
+    private final Function<HostPort, GroupInfo> ask;
+    private final Map<HostPort, GroupInfo> infos = new HashMap<>();
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
     private final List<HostPort> known;
-    private int open;
+    private int inFlight;
     private boolean confirmed;
 
     /** Begins to ask. */
-    PeerSurvey(Collection<HostPort> known, Function<HostPort, Word> ask) {
+    PeerSurvey(Collection<HostPort> known, Function<HostPort, GroupInfo> ask) {
         this.known = List.copyOf(known);
         this.ask = ask;
         askAlso(known);
@@ -38,46 +38,46 @@ public final class PeerSurvey {
 
     private synchronized void askAlso(Collection<HostPort> peers) {
         for (HostPort peer : peers) {
-            if (words.putIfAbsent(peer, Word.BUSY) == null) {
+            if (infos.putIfAbsent(peer, GroupInfo.BUSY) == null) {
                 begin(peer);
             }
         }
-        if (open == 0 && !confirmed) {
+        if (inFlight == 0 && !confirmed) {
             confirmed = true;
-            lonelyLeader().ifPresent(this::begin);
+            leaderWithoutMajority().ifPresent(this::begin);
         }
-        if (open == 0) {
+        if (inFlight == 0) {
             over.complete(true);
         }
     }
 
     private void begin(HostPort peer) {
-        open++;
+        inFlight++;
         // Not a virtual one: the first calls load classes, which keeps its carrier.
         Thread.ofPlatform()
                 .daemon()
                 .name("survey-" + peer)
-                .start(() -> said(peer, ask.apply(peer)));
+                .start(() -> remember(peer, ask.apply(peer)));
     }
 
     /**
      * Who said that it leads while most others say nothing. By now, a second later, it may have
      * noticed that itself.
      */
-    private Optional<HostPort> lonelyLeader() {
-        long members = words.values().stream().filter(Word.Member.class::isInstance).count();
-        return members > words.size() / 2
+    private Optional<HostPort> leaderWithoutMajority() {
+        long members = infos.values().stream().filter(GroupInfo.Member.class::isInstance).count();
+        return members > infos.size() / 2
                 ? Optional.empty()
-                : words.keySet().stream()
-                        .filter(peer -> words.get(peer) instanceof Word.Member m && m.leads())
+                : infos.keySet().stream()
+                        .filter(peer -> infos.get(peer) instanceof GroupInfo.Member m && m.leads())
                         .findFirst();
     }
 
-    private synchronized void said(HostPort peer, Word word) {
-        words.put(peer, word);
-        open--;
+    private synchronized void remember(HostPort peer, GroupInfo peerInfo) {
+        infos.put(peer, peerInfo);
+        inFlight--;
         askAlso(
-                word instanceof Word.Member member
+                peerInfo instanceof GroupInfo.Member member
                         ? member.peers().stream().map(Group::address).toList()
                         : List.of());
     }
@@ -88,35 +88,36 @@ public final class PeerSurvey {
     }
 
     /** What they have said when it is over, or after this time. */
-    Map<HostPort, Word> words(long seconds) {
+    Map<HostPort, GroupInfo> infos(long seconds) {
         var _ = over().completeOnTimeout(false, seconds, TimeUnit.SECONDS).join();
-        return words();
+        return infos();
     }
 
-    private synchronized Map<HostPort, Word> words() {
-        return Map.copyOf(words);
+    private synchronized Map<HostPort, GroupInfo> infos() {
+        return Map.copyOf(infos);
     }
 
     /** What each has said until now, by address. */
     public List<PeerState> peers() {
-        Map<HostPort, Word> said = words();
-        long committed = Inquiry.leader(said).map(leader -> leader.log().committed()).orElse(0L);
-        return said.entrySet().stream()
-                .map(word -> state(word.getKey(), word.getValue(), committed))
+        Map<HostPort, GroupInfo> current = infos();
+        long committed =
+                GroupAdminClient.leader(current).map(leader -> leader.log().committed()).orElse(0L);
+        return current.entrySet().stream()
+                .map(peerInfo -> state(peerInfo.getKey(), peerInfo.getValue(), committed))
                 .sorted(Comparator.comparing(peer -> peer.address().toString()))
                 .toList();
     }
 
-    private static PeerState state(HostPort address, Word word, long committed) {
-        return switch (word) {
-            case Word.Silence(PeerState.Role role, String why) ->
+    private static PeerState state(HostPort address, GroupInfo peerInfo, long committed) {
+        return switch (peerInfo) {
+            case GroupInfo.Unavailable(PeerState.Role role, String why) ->
                     new PeerState(address, role, 0, why);
-            case Word.Nothing _ ->
+            case GroupInfo.Empty _ ->
                     new PeerState(
                             address, PeerState.Role.NEW, committed, "waits with an empty disk");
-            case Word.Member member when member.leads() ->
+            case GroupInfo.Member member when member.leads() ->
                     new PeerState(address, PeerState.Role.LEADER, 0, "leads");
-            case Word.Member member -> {
+            case GroupInfo.Member member -> {
                 long behind = Math.max(0, committed - member.log().last());
                 yield new PeerState(
                         address,

@@ -26,7 +26,7 @@ import java.util.function.IntPredicate;
 record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<Stamped> events) {
 
     /** No command is added once the volumes have so many: bounds the entry and its replies. */
-    static final int EXTENTS = 256;
+    static final int MAX_EXTENTS = 256;
 
     /**
      * Plans as many commands as fit; one event at most until all peers can apply several.
@@ -45,21 +45,22 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         IntPredicate known = level -> written >= level || group.knows(level);
         long at = known.test(Stamped.TIMED) ? millis : 0;
         // An earlier version halts at a batch. Leases alone must not bar a peer's way back to it.
-        boolean barred =
+        boolean mayBatch =
                 written >= Stamped.RENUMBERED
                         || commands.stream().allMatch(Command.CreateVolume.class::isInstance);
-        int room = barred && known.test(Stamped.BATCHED) ? EXTENTS : 1;
+        int budget = mayBatch && known.test(Stamped.BATCHED) ? MAX_EXTENTS : 1;
         List<Optional<Proposals.Proposal>> plans = new ArrayList<>();
         List<Stamped> events = new ArrayList<>();
-        for (int i = 0; i < commands.size() && room > 0; i++) {
-            switch (Planner.plan(tables, group.making(proposals.underWay()), commands.get(i))) {
+        for (int i = 0; i < commands.size() && budget > 0; i++) {
+            switch (Planner.plan(
+                    tables, group.making(proposals.inFlightUsage()), commands.get(i))) {
                 case Plan.Proposed(Event event) -> {
                     Proposals.Proposal proposal = proposals.begin(event, nanos);
                     plans.add(Optional.of(proposal));
                     events.add(
                             Stamped.proposed(
                                     event, at, proposal.late(), known.test(Stamped.RENUMBERED)));
-                    room -= weight(tables, event);
+                    budget -= weight(tables, event);
                 }
                 case Plan.Answered _ -> plans.add(Optional.empty());
             }

@@ -27,10 +27,10 @@ import org.slf4j.LoggerFactory;
 final class ProcessProbe {
 
     /** What a connection attempt met. */
-    enum Met {
+    enum Result {
         OPEN,
         REFUSED,
-        NOTHING
+        NO_ANSWER
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
@@ -39,67 +39,67 @@ final class ProcessProbe {
     /** Of one process; closed also while somebody knocks. */
     private record Port(long nonce, boolean open) {}
 
-    private final Function<HostPort, Met> knock;
+    private final Function<HostPort, Result> connector;
     private final Executor executor;
     private final Map<ServerId, Port> ports = new HashMap<>();
 
     /**
-     * @param knock connects, and says what it met
+     * @param connector connects, and says what it met
      * @param executor where that may take its time
      */
-    ProcessProbe(Function<HostPort, Met> knock, Executor executor) {
-        this.knock = knock;
+    ProcessProbe(Function<HostPort, Result> connector, Executor executor) {
+        this.connector = connector;
         this.executor = executor;
     }
 
     /** Tries once whether each process can be connected to at all. */
-    void learn(List<ServerRow> living) {
+    void probeNew(List<ServerRow> living) {
         for (ServerRow row : living) {
             if (port(row).isEmpty()) {
-                note(row, false);
-                executor.execute(() -> note(row, met(row) == Met.OPEN));
+                remember(row, false);
+                executor.execute(() -> remember(row, probe(row) == Result.OPEN));
             }
         }
     }
 
     /** Knocks at those that are suspiciously quiet. */
-    void knock(List<ServerRow> quiet, Consumer<ServerRow> ended) {
+    void probeQuiet(List<ServerRow> quiet, Consumer<ServerRow> ended) {
         for (ServerRow row : quiet) {
             if (port(row).filter(Port::open).isPresent()) {
-                note(row, false);
+                remember(row, false);
                 executor.execute(() -> {
-                    if (met(row) == Met.REFUSED) {
+                    if (probe(row) == Result.REFUSED) {
                         ended.accept(row);
                     }
-                    note(row, true);
+                    remember(row, true);
                 });
             }
         }
     }
 
-    private Met met(ServerRow row) {
-        return knock.apply(row.peerAddress());
+    private Result probe(ServerRow row) {
+        return connector.apply(row.peerAddress());
     }
 
     private synchronized Optional<Port> port(ServerRow row) {
         return Optional.ofNullable(ports.get(row.id())).filter(d -> d.nonce() == row.nonce());
     }
 
-    private synchronized void note(ServerRow row, boolean open) {
+    private synchronized void remember(ServerRow row, boolean open) {
         ports.put(row.id(), new Port(row.nonce(), open));
     }
 
     /** Opens a connection and closes it; takes 200 ms at most. */
-    static Met connect(HostPort address) {
-        try (Socket probe = new Socket()) {
-            probe.connect(address.resolve(), CONNECT_MILLIS);
-            return Met.OPEN;
+    static Result connect(HostPort address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address.resolve(), CONNECT_MILLIS);
+            return Result.OPEN;
         } catch (ConnectException e) {
             LOG.trace("{} refuses", address, e);
-            return Met.REFUSED;
+            return Result.REFUSED;
         } catch (IOException e) {
             LOG.trace("{} is away", address, e);
-            return Met.NOTHING;
+            return Result.NO_ANSWER;
         }
     }
 }

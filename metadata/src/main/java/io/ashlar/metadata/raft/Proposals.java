@@ -20,7 +20,7 @@ import java.util.Set;
 final class Proposals {
 
     /** Ratis may drop a request and not say so: older ones will not come. */
-    private static final long FORGOTTEN = Duration.ofSeconds(10).toNanos();
+    private static final long EXPIRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
      * @param since when it was proposed, on the clock of {@link System#nanoTime}
@@ -29,31 +29,31 @@ final class Proposals {
     record Proposal(Event event, long since, boolean late) {}
 
     /** Those that make something. */
-    private final Set<Proposal> open = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Proposal> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
 
     synchronized Proposal begin(Event event, long now) {
-        open.removeIf(proposal -> now - proposal.since > FORGOTTEN);
-        boolean makes = event.numberedFrom().isPresent();
-        Proposal proposal = new Proposal(event, now, makes && !open.isEmpty());
-        if (makes) {
-            open.add(proposal);
+        inFlight.removeIf(proposal -> now - proposal.since > EXPIRY_NANOS);
+        boolean allocatesIds = event.numberedFrom().isPresent();
+        Proposal proposal = new Proposal(event, now, allocatesIds && !inFlight.isEmpty());
+        if (allocatesIds) {
+            inFlight.add(proposal);
         }
         return proposal;
     }
 
     synchronized void ended(Proposal proposal) {
-        open.remove(proposal);
+        inFlight.remove(proposal);
     }
 
     /** Another leadership begins: what the last one proposed is applied, or will not be. */
     synchronized void restart() {
-        open.clear();
+        inFlight.clear();
     }
 
     /** What the volumes that are being made will take of each device. */
-    synchronized Map<DeviceId, Usage> underWay() {
+    synchronized Map<DeviceId, Usage> inFlightUsage() {
         Map<DeviceId, Usage> taken = new HashMap<>();
-        for (Proposal proposal : open) {
+        for (Proposal proposal : inFlight) {
             if (proposal.event instanceof Event.VolumeCreated created) {
                 add(created, taken);
             }

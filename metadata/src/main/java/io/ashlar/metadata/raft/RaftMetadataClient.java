@@ -47,7 +47,7 @@ public final class RaftMetadataClient implements MetadataClient {
     public static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
 
     /** How often a command is planned anew because others got in between. */
-    private static final int PLANS = 64;
+    private static final int MAX_PLANS = 64;
 
     /** Between the rounds of a read that the located leader does not answer. */
     private static final Duration FIRST_RETRY = Duration.ofMillis(10);
@@ -57,14 +57,14 @@ public final class RaftMetadataClient implements MetadataClient {
     private static final Message LOCATE = message(QueryCodec.toBytes(new Ask.Locate()));
 
     private final List<HostPort> peers;
-    private final CallLimit limit;
+    private final CallDeadline limit;
     private final RequestGate gate;
-    private final Optional<SeenTables> seen;
-    private final AnyPeer anyPeer;
+    private final Optional<SeenLogMarks> seen;
+    private final FailoverClientRpc rpc;
     private final RaftClient client;
-    private final Heartbeats heartbeats;
-    private final Batches<Command> writes = new Batches<>(this::write);
-    private final Batches<Ask> reads = new Batches<>(this::readAll);
+    private final HeartbeatSender heartbeats;
+    private final RequestBatcher<Command> writes = new RequestBatcher<>(this::write);
+    private final RequestBatcher<Ask> reads = new RequestBatcher<>(this::readAll);
     private volatile Optional<Meter> requests = Optional.empty();
 
     /** A client that talks plainly. */
@@ -86,21 +86,26 @@ public final class RaftMetadataClient implements MetadataClient {
             List<HostPort> peers,
             Duration limit,
             Optional<TlsFiles> tls,
-            Optional<SeenTables> seen) {
+            Optional<SeenLogMarks> seen) {
         this.seen = seen;
         this.peers = List.copyOf(peers);
-        this.limit = new CallLimit(limit);
+        this.limit = new CallDeadline(limit);
         this.gate = new RequestGate(this.limit);
         ClientId id = ClientId.randomId();
-        this.anyPeer =
-                new AnyPeer(
-                        id, Settings.client(), tls, () -> requests.ifPresent(Meter::mark), seen);
-        this.heartbeats = new Heartbeats(tls, Heartbeats.PATIENCE, this.limit::isSilent, seen);
+        this.rpc =
+                new FailoverClientRpc(
+                        id,
+                        RatisSettings.client(),
+                        tls,
+                        () -> requests.ifPresent(Meter::mark),
+                        seen);
+        this.heartbeats =
+                new HeartbeatSender(tls, HeartbeatSender.TIMEOUT, this.limit::isSilent, seen);
         this.client =
                 RaftClient.newBuilder()
                         .setClientId(id)
-                        .setClientRpc(anyPeer)
-                        .setProperties(Settings.client())
+                        .setClientRpc(rpc)
+                        .setProperties(RatisSettings.client())
                         .setRaftGroup(Group.of(peers))
                         .setRetryPolicy(gate)
                         .build();
@@ -116,7 +121,7 @@ public final class RaftMetadataClient implements MetadataClient {
     public static RaftMetadataClient ofServer(
             List<HostPort> peers, Optional<TlsFiles> tls, Path directory) {
         return new RaftMetadataClient(
-                peers, DEFAULT_LIMIT, tls, Optional.of(new SeenTables(directory)));
+                peers, DEFAULT_LIMIT, tls, Optional.of(new SeenLogMarks(directory)));
     }
 
     /**
@@ -148,25 +153,25 @@ public final class RaftMetadataClient implements MetadataClient {
     public Answer submit(Command command) {
         limit.begin();
 
-        boolean together = Batches.takes(command);
-        for (int plans = 0; plans < PLANS; plans++) {
-            Optional<Reply> batched = together ? writes.send(command) : Optional.empty();
+        boolean batching = RequestBatcher.accepts(command);
+        for (int plans = 0; plans < MAX_PLANS; plans++) {
+            Optional<Reply> batched = batching ? writes.send(command) : Optional.empty();
             Reply reply = batched.orElseGet(() -> write(List.of(command)).getFirst());
             if (reply instanceof Reply.Unchanged) {
-                together = false; // a leader of an earlier version says so of every batch
+                batching = false; // a leader of an earlier version says so of every batch
                 reply = read(new Ask.Decide(command));
             }
             if (reply instanceof Reply.Answered(Answer answer)) {
                 return answer;
             }
-            giveWay();
+            pauseBriefly();
         }
         return new Answer.Rejected(
                 ErrorCode.CONFLICT, "others changed the same things meanwhile; try again");
     }
 
     /** For a moment, so that those who were in each other's way do not meet again. */
-    private static void giveWay() {
+    private static void pauseBriefly() {
         LockSupport.parkNanos(
                 ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(20)));
     }
@@ -193,8 +198,7 @@ public final class RaftMetadataClient implements MetadataClient {
 
     private Answer findLeaderWith(Query.Heartbeat heartbeat) {
         Answer answer = call(heartbeat);
-        anyPeer.address(client.getLeaderId())
-                .ifPresent(peer -> heartbeats.answeredBy(peer, heartbeat));
+        rpc.address(client.getLeaderId()).ifPresent(peer -> heartbeats.answeredBy(peer, heartbeat));
         return answer;
     }
 
@@ -224,10 +228,10 @@ public final class RaftMetadataClient implements MetadataClient {
                 throw unavailable(e);
             } catch (LeaderSteppingDownException e) {
                 // It did nothing; its successor will. Ratis does not retry this by itself.
-                if (limit.over()) {
+                if (limit.isExpired()) {
                     throw unavailable(e);
                 }
-                giveWay();
+                pauseBriefly();
             } catch (IOException e) {
                 throw unavailable(e);
             }
@@ -235,7 +239,7 @@ public final class RaftMetadataClient implements MetadataClient {
     }
 
     private Reply read(Ask ask) {
-        Optional<Reply> batched = Batches.takes(ask) ? reads.send(ask) : Optional.empty();
+        Optional<Reply> batched = RequestBatcher.accepts(ask) ? reads.send(ask) : Optional.empty();
         return batched.orElseGet(() -> readAll(List.of(ask)).getFirst());
     }
 
@@ -257,7 +261,7 @@ public final class RaftMetadataClient implements MetadataClient {
             } catch (IOException e) {
                 failure = e;
             }
-            if (limit.over()) {
+            if (limit.isExpired()) {
                 throw unavailable(failure);
             }
             if (round > 0) { // a leader can be located and still refuse reads
@@ -293,7 +297,7 @@ public final class RaftMetadataClient implements MetadataClient {
     private StorageException unavailable(IOException e) {
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
-                Trouble.withTls(e)
+                TlsDiagnosis.of(e)
                         .map(why ->
                                 "%s: the metadata group at %s does not answer"
                                         .formatted(why, peers))
@@ -325,7 +329,7 @@ public final class RaftMetadataClient implements MetadataClient {
             throw new UncheckedIOException(e);
         } finally {
             gate.close();
-            seen.ifPresent(SeenTables::close);
+            seen.ifPresent(SeenLogMarks::close);
         }
     }
 }

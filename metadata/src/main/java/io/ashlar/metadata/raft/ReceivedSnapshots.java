@@ -29,7 +29,7 @@ final class ReceivedSnapshots {
                 && request.getSnapshotChunk().getRequestIndex() == 0
                 && peer.getDivision(Group.ID).getStateMachine().getStateMachineStorage()
                         instanceof CheckpointStorage storage) {
-            storage.forgetReceivedBut(request.getSnapshotChunk().getRequestId());
+            storage.deleteTransfersExcept(request.getSnapshotChunk().getRequestId());
         }
         return reply;
     }

@@ -16,16 +16,16 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplayBound {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBound.class);
-    private static final long PATIENCE_MILLIS = 60_000;
+    private static final long TIMEOUT_MILLIS = 60_000;
 
     private Optional<RaftServer> server = Optional.empty();
-    private long most = Long.MAX_VALUE;
+    private long threshold = Long.MAX_VALUE;
     private long uncounted;
 
     /** Before the first entry is applied. */
     void start(RaftServer running) {
         server = Optional.of(running);
-        most = RaftServerConfigKeys.Snapshot.autoTriggerThreshold(running.getProperties());
+        threshold = RaftServerConfigKeys.Snapshot.autoTriggerThreshold(running.getProperties());
     }
 
     /** A snapshot holds all that is applied. */
@@ -36,14 +36,14 @@ final class ReplayBound {
     /** An entry with so many events was applied. */
     void applied(int events) {
         uncounted += events - 1;
-        if (uncounted >= most) {
+        if (uncounted >= threshold) {
             restart();
             // Beside the caller: Ratis takes a lock under which it may wait for that one.
-            server.ifPresent(running -> Thread.startVirtualThread(() -> ask(running)));
+            server.ifPresent(running -> Thread.startVirtualThread(() -> requestSnapshot(running)));
         }
     }
 
-    private static void ask(RaftServer server) {
+    private static void requestSnapshot(RaftServer server) {
         try {
             var _ =
                     server.snapshotManagement(
@@ -52,7 +52,7 @@ final class ReplayBound {
                                     server.getId(),
                                     Group.ID,
                                     0,
-                                    PATIENCE_MILLIS,
+                                    TIMEOUT_MILLIS,
                                     1));
         } catch (IOException e) {
             LOG.debug("no snapshot this time", e);

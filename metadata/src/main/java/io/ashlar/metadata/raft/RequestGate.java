@@ -52,7 +52,7 @@ final class RequestGate implements RetryPolicy {
         T run() throws IOException;
     }
 
-    private final CallLimit limit;
+    private final CallDeadline limit;
     private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT, true);
     private final ThreadLocal<Kind> current = ThreadLocal.withInitial(() -> Kind.ORDINARY);
 
@@ -64,7 +64,7 @@ final class RequestGate implements RetryPolicy {
     private volatile Optional<Throwable> lastFailure = Optional.empty();
     private volatile boolean closed;
 
-    RequestGate(CallLimit limit) {
+    RequestGate(CallDeadline limit) {
         this.limit = limit;
         this.nextAttemptAt = limit.now();
     }
@@ -124,7 +124,7 @@ final class RequestGate implements RetryPolicy {
         try {
             nextCaller = Thread.currentThread();
             while (!isOpen() && nextAttemptAt - limit.now() > 0) {
-                if (limit.over() || Thread.currentThread().isInterrupted()) {
+                if (limit.isExpired() || Thread.currentThread().isInterrupted()) {
                     return false;
                 }
                 LockSupport.parkNanos(

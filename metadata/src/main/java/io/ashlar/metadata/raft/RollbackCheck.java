@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's end of {@link SeenTables}. It refuses a server that has seen a committed entry which
- * this log lacks, and tells every other server the newest one. Thread-safe.
+ * The leader's end of {@link SeenLogMarks}. It refuses a server that has seen a committed entry
+ * which this log lacks, and tells every other server the newest one. Thread-safe.
  */
 final class RollbackCheck {
 

@@ -17,19 +17,20 @@ import org.jspecify.annotations.Nullable;
 public record Strength(int peers, List<HostPort> silent) {
 
     /** That of a group whose peers say this. */
-    static Strength of(List<RaftPeer> peers, Map<HostPort, Word> words) {
+    static Strength of(List<RaftPeer> peers, Map<HostPort, GroupInfo> infos) {
         return new Strength(
                 peers.size(),
                 peers.stream()
                         .map(Group::address)
-                        .filter(peer -> !counts(words.get(peer)))
+                        .filter(peer -> !counts(infos.get(peer)))
                         .toList());
     }
 
     /** Whether it has a vote; one that is only busy may answer yet. */
-    private static boolean counts(@Nullable Word word) {
-        return word instanceof Word.Member
-                || (word instanceof Word.Silence silence && silence.role() == PeerState.Role.BUSY);
+    private static boolean counts(@Nullable GroupInfo peerInfo) {
+        return peerInfo instanceof GroupInfo.Member
+                || (peerInfo instanceof GroupInfo.Unavailable unavailable
+                        && unavailable.role() == PeerState.Role.BUSY);
     }
 
     /** Those that do not count, for people. */

@@ -53,7 +53,7 @@ public final class SurvivingPeer implements AutoCloseable {
      *     runs, {@code IO} or {@code CORRUPT} if the log cannot be read
      */
     public static SurvivingPeer open(Path directory) {
-        PeerDirectory left = PeerDirectory.left(directory);
+        PeerDirectory left = PeerDirectory.openExisting(directory);
         Path log = PeerDirectory.log(directory);
         try {
             return new SurvivingPeer(left, log, end(log));
@@ -105,7 +105,7 @@ public final class SurvivingPeer implements AutoCloseable {
     /** Servers may have seen a generation that this directory has not; it began before now. */
     void goOnAlone(Instant now) {
         try {
-            new LogFiles(log, Disk.REAL).cut();
+            new LogFiles(log, Disk.REAL).truncateAtDamage();
             // The other peers may have committed what is given up here.
             DurableFile.replace(directory.owner().directory().resolve(KnownCommits.FILE), "");
             long next = Generation.termAfter(Math.max(term(), end.getTerm()));
@@ -114,7 +114,7 @@ public final class SurvivingPeer implements AutoCloseable {
             throw new StorageException(
                     ErrorCode.IO, "cannot cut the log in " + log + ": " + Reason.of(e), e);
         }
-        alone(log, end, address());
+        writeSinglePeerConfiguration(log, end, address());
     }
 
     private long term() throws IOException {
@@ -133,7 +133,7 @@ public final class SurvivingPeer implements AutoCloseable {
     }
 
     /** Makes a peer, whose log ends there, the only one of its group. */
-    static void alone(Path log, TermIndex end, HostPort address) {
+    static void writeSinglePeerConfiguration(Path log, TermIndex end, HostPort address) {
         RaftPeer self = Group.of(List.of(address)).getPeers().iterator().next();
         // Ratis takes the configuration with the highest index, and begins its term by logging it
         // again at the next one: this.

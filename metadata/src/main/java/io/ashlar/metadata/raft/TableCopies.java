@@ -28,7 +28,7 @@ final class TableCopies implements AutoCloseable {
     private static final int ROWS = 1000;
 
     /** A client that asks for nothing more has gone. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final LiveTables tables;
     private final Map<UUID, Copy> open = new ConcurrentHashMap<>();
@@ -45,10 +45,10 @@ final class TableCopies implements AutoCloseable {
                                 ? open.computeIfAbsent(query.copy(), Copy::new)
                                 : open.get(query.copy()));
         return copy.map(known -> known.part(query.part()))
-                .orElseGet(() -> CompletableFuture.completedFuture(over()));
+                .orElseGet(() -> CompletableFuture.completedFuture(expired()));
     }
 
-    private static Answer over() {
+    private static Answer expired() {
         return new Answer.Rejected(
                 ErrorCode.CONFLICT,
                 "this copy of the tables is over, or another metadata peer made it: begin again");
@@ -65,7 +65,7 @@ final class TableCopies implements AutoCloseable {
         private final SynchronousQueue<Answer> parts = new SynchronousQueue<>();
         private final Thread reader;
         private int newest = -1;
-        private CompletableFuture<Answer> answer = CompletableFuture.completedFuture(over());
+        private CompletableFuture<Answer> answer = CompletableFuture.completedFuture(expired());
 
         Copy(UUID id) {
             this.id = id;
@@ -80,17 +80,17 @@ final class TableCopies implements AutoCloseable {
                 CompletableFuture<Answer> next = answer;
                 Thread.ofVirtual().start(() -> next.complete(taken()));
             }
-            return wanted == newest ? answer : CompletableFuture.completedFuture(over());
+            return wanted == newest ? answer : CompletableFuture.completedFuture(expired());
         }
 
         private Answer taken() {
             try {
                 Optional<Answer> part =
-                        Optional.ofNullable(parts.poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
-                return part.orElseGet(TableCopies::over);
+                        Optional.ofNullable(parts.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+                return part.orElseGet(TableCopies::expired);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return over();
+                return expired();
             }
         }
 
@@ -102,9 +102,9 @@ final class TableCopies implements AutoCloseable {
                             TableCopy.read(view, part::add);
                             return part;
                         });
-                last.hand(true);
+                last.publish(true);
                 // The last part may be asked for again.
-                TimeUnit.MILLISECONDS.sleep(PATIENCE.toMillis());
+                TimeUnit.MILLISECONDS.sleep(TIMEOUT.toMillis());
             } catch (InterruptedException | Abandoned e) {
                 // Nobody wants the rest, or nobody may have it.
             } finally {
@@ -122,17 +122,17 @@ final class TableCopies implements AutoCloseable {
 
             void add(TableRow row) {
                 if (rows.size() == ROWS) {
-                    hand(false);
+                    publish(false);
                     rows = new ArrayList<>();
                 }
                 rows.add(row);
             }
 
-            void hand(boolean last) {
+            void publish(boolean last) {
                 try {
                     if (!parts.offer(
                             new Answer.TablePart(rows, last),
-                            PATIENCE.toMillis(),
+                            TIMEOUT.toMillis(),
                             TimeUnit.MILLISECONDS)) {
                         throw new Abandoned();
                     }

@@ -82,7 +82,7 @@ class DamagedLogTest {
     }
 
     @Test
-    void isRefusedIfAnEntryHasRottenThatMayHaveBeenConfirmed() throws IOException {
+    void isRefusedIfAPossiblyAcknowledgedEntryIsCorrupt() throws IOException {
         flipABitInTheMiddle();
         byte[] found = Files.readAllBytes(open);
         StorageException e =
@@ -95,7 +95,7 @@ class DamagedLogTest {
     }
 
     @Test
-    void goesOnWithoutTheRottenEntryAfterAnOverride() throws IOException {
+    void continuesWithoutTheCorruptEntryAfterAnOverride() throws IOException {
         flipABitInTheMiddle();
         try (SurvivingPeer last = SurvivingPeer.open(directory)) {
             assertTrue(last.lastIndex() < SERVERS, "ends at " + last.lastIndex());
@@ -125,7 +125,7 @@ class DamagedLogTest {
 
     /** After a sync that failed, the kernel shows entries that it will not write any more. */
     @Test
-    void isWrittenAnewBeforeItsEntriesCountAgain() throws IOException {
+    void isRewrittenBeforeItsEntriesCountAgain() throws IOException {
         List<String> synced = new ArrayList<>();
         Disk disk =
                 path -> {

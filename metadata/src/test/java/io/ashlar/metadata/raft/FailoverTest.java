@@ -144,8 +144,8 @@ class FailoverTest {
                         new TestGroup(directory, c -> c.withSessionTerm(Duration.ofSeconds(1)));
                 RaftMetadataClient client = group.startAll().client()) {
             registerServers(client);
-            try (Heart heart = new Heart(client, 1);
-                    Heart _ = new Heart(client, 2)) {
+            try (HeartbeatLoop heart = new HeartbeatLoop(client, 1);
+                    HeartbeatLoop _ = new HeartbeatLoop(client, 2)) {
                 TestGroup.await(() -> state(client, 3) == ServerState.EXPIRED);
                 assertEquals(ServerState.ALIVE, state(client, 1));
 
@@ -156,7 +156,7 @@ class FailoverTest {
                 assertEquals(ServerState.ALIVE, state(client, 1), "a full term under each leader");
             }
             TestGroup.await(() -> state(client, 1) == ServerState.EXPIRED);
-            try (Heart _ = new Heart(client, 1)) {
+            try (HeartbeatLoop _ = new HeartbeatLoop(client, 1)) {
                 TestGroup.await(() -> state(client, 1) == ServerState.ALIVE);
             }
         }

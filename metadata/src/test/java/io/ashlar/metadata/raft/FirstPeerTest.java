@@ -139,7 +139,7 @@ class FirstPeerTest {
     }
 
     @Test
-    void aCopyThatNobodyBeganIsRefused() {
+    void anUnknownCopyIsRefused() {
         assertInstanceOf(Answer.Rejected.class, part(UUID.randomUUID(), 1));
     }
 }

@@ -63,7 +63,7 @@ class GroupTest {
     }
 
     @Test
-    void makesShowsAndEndsAVolume() {
+    void createsShowsAndDeletesAVolume() {
         VolumeView made = view(client.submit(createVolume("shown", GIB, 3)));
         assertEquals(made, view(client.ask(new Query.ShowVolume("shown"))));
         assertEquals(made, view(client.submit(createVolume("shown", GIB, 3))), "a repetition");
@@ -74,7 +74,7 @@ class GroupTest {
     }
 
     @Test
-    void remembersWhatHasHappenedOnceAllPeersKnowHow() {
+    void recordsClusterEventsOnceAllPeersSupportThem() {
         // A leader asks the others what they know; until then nothing is written.
         TestGroup.await(() -> {
             client.submit(new Command.DrainServer(server(3), true));
@@ -170,7 +170,7 @@ class GroupTest {
     }
 
     @Test
-    void forgetsAServerOnceAllPeersHaveSaidThatTheyCan() {
+    void removesAServerOnceAllPeersSupportIt() {
         removeAServer(9);
     }
 
@@ -186,7 +186,7 @@ class GroupTest {
     }
 
     @Test
-    void tellsItsPeersAndItsLeader() {
+    void reportsItsPeersAndItsLeader() {
         Answer.Status status = (Answer.Status) client.ask(new Query.ShowStatus());
         assertEquals(3, status.peers().size());
         assertTrue(status.peers().getFirst().startsWith("m1@127.0.0.1:"), status.toString());

@@ -164,7 +164,7 @@ class HaltTest {
     /** Else it goes on to lead, and gives its files to new peers. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aTableFileThatHasRottenHalts(boolean read, @TempDir Path directory) throws Exception {
+    void aCorruptTableFileHalts(boolean read, @TempDir Path directory) throws Exception {
         CatalogStateMachine machine =
                 new CatalogStateMachine(directory, new Follower(), halt, Disk.REAL);
         CheckpointStorage checkpoints = (CheckpointStorage) machine.getStateMachineStorage();

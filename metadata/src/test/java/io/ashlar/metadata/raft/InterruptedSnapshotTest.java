@@ -72,12 +72,13 @@ class InterruptedSnapshotTest {
         try (RaftServer peer =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(self))
-                        .setProperties(Settings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
+                        .setProperties(
+                                RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
                         .setStateMachine(new Receiver())
                         .setGroup(Group.of(addresses))
                         .build()) {
             peer.start();
-            RaftServer seen = SyncedAnswers.of(peer);
+            RaftServer seen = DurableAppends.of(peer);
             for (int transfer = 1; transfer <= 3; transfer++) {
                 assertEquals(
                         InstallSnapshotResult.SUCCESS,

@@ -55,7 +55,7 @@ class ListQueriesTest {
     @Test
     void aListThatOutwaitedItsCallerIsNotExecuted() {
         CompletableFuture<Integer> old = list();
-        now.addAndGet(Settings.REQUEST_TIMEOUT.toNanos() + 1);
+        now.addAndGet(RatisSettings.REQUEST_TIMEOUT.toNanos() + 1);
         CompletableFuture<Integer> fresh = list();
         slow.complete(true);
         assertDropped(old);
@@ -72,10 +72,10 @@ class ListQueriesTest {
     }
 
     @Test
-    void whatSessionsAndTakeoversNeedDoesNotQueue() {
-        assertTrue(ListQueries.takes(new Query.ListVolumes()));
-        assertFalse(ListQueries.takes(new Query.Heartbeat(new ServerId("s"), 1)));
-        assertFalse(ListQueries.takes(new Query.ShowVolume("v")));
-        assertFalse(ListQueries.takes(new Query.ListServers()));
+    void sessionAndTakeoverQueriesAreNotQueued() {
+        assertTrue(ListQueries.accepts(new Query.ListVolumes()));
+        assertFalse(ListQueries.accepts(new Query.Heartbeat(new ServerId("s"), 1)));
+        assertFalse(ListQueries.accepts(new Query.ShowVolume("v")));
+        assertFalse(ListQueries.accepts(new Query.ListServers()));
     }
 }

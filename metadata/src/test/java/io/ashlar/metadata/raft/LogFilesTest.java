@@ -110,17 +110,17 @@ class LogFilesTest {
     /** Of what a sync has written, a power cut takes nothing: the disk has lost it. */
     @Test
     void isRefusedIfMoreFollowsAMissingSectorThanOneSyncWrites() throws IOException {
-        int entries = 2 * LogFile.UNSYNCED;
+        int entries = 2 * LogFile.MAX_UNSYNCED_ENTRIES;
         byte[] log = Arrays.copyOf(log(40, entries), 1 << 17);
         int size = log(40, 2).length - log(40, 1).length;
-        for (int entry : new int[] {4, 50, LogFile.UNSYNCED - 4}) {
+        for (int entry : new int[] {4, 50, LogFile.MAX_UNSYNCED_ENTRIES - 4}) {
             Files.write(file("log_inprogress_40"), withoutSector(entry * size / SECTOR, log));
             refused(true, "log_inprogress_40");
         }
-        int entry = LogFile.UNSYNCED + 4;
+        int entry = LogFile.MAX_UNSYNCED_ENTRIES + 4;
         Files.write(file("log_inprogress_40"), withoutSector(entry * size / SECTOR, log));
         files().check(true);
-        assertTrue(end() >= 40 + LogFile.UNSYNCED, "ends at " + end());
+        assertTrue(end() >= 40 + LogFile.MAX_UNSYNCED_ENTRIES, "ends at " + end());
     }
 
     private static byte[] withoutSector(int sector, byte[] log) {
@@ -143,7 +143,7 @@ class LogFilesTest {
 
     /** Nothing shows that it was cut short: it was whole once, and may have been confirmed. */
     @Test
-    void isRefusedIfTheLastEntryHasRotten() throws IOException {
+    void isRefusedIfTheLastEntryIsCorrupt() throws IOException {
         byte[] log = Arrays.copyOf(log(0, ENTRIES), 1 << 16);
         log[ENTRIES * 310] ^= 4;
         Files.write(file("log_inprogress_0"), log);

@@ -56,7 +56,7 @@ class MembershipTest {
     }
 
     @Test
-    void theLeadGoesWhereItIsWanted() {
+    void transfersLeadershipToTheNamedPeer() {
         String first = group.leader();
         String next = group.follower();
         long start = System.nanoTime();
@@ -78,7 +78,7 @@ class MembershipTest {
     }
 
     @Test
-    void aPeerIsNotTakenOutWhileTheRestWouldStandStill() {
+    void aPeerIsNotRemovedIfTheOthersWouldLackAMajority() {
         String lost = group.follower();
         group.stop(lost);
         String leader = group.leader();
@@ -107,7 +107,7 @@ class MembershipTest {
     }
 
     @Test
-    void aPeerThatCannotComeInIsToldWhatItLacks() {
+    void explainsWhyAPeerCannotJoin() {
         PeerAddress fourth =
                 new PeerAddress("m4", new HostPort("127.0.0.1", TestGroup.freePorts(1).getFirst()));
         String absent = refused(ErrorCode.UNAVAILABLE, () -> membership.add(fourth));

@@ -67,7 +67,7 @@ class MetadataGroupTest {
     }
 
     @Test
-    void whoeverMayAnswerYetIsNoObstacle() {
+    void aBusyPeerIsNoObstacle() {
         assertEquals(
                 "",
                 obstacle(PeerState.Role.FOLLOWER, PeerState.Role.BUSY, PeerState.Role.UNREACHABLE));
@@ -85,7 +85,7 @@ class MetadataGroupTest {
         assertEquals(
                 Optional.of(
                         "the other side refuses the certificate of this one, which has expired"),
-                Trouble.withTls(alert));
-        assertEquals(Optional.empty(), Trouble.withTls(new IOException("Connection refused")));
+                TlsDiagnosis.of(alert));
+        assertEquals(Optional.empty(), TlsDiagnosis.of(new IOException("Connection refused")));
     }
 }

@@ -52,7 +52,7 @@ class NewPeerTest {
                 @Override
                 public LogAppender newLogAppender(
                         RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
-                    return new CarefulSender(server, leader, follower, new ReadLease()) {
+                    return new GuardedLogAppender(server, leader, follower, new ReadLease()) {
 
                         @Override
                         public SnapshotInfo shouldInstallSnapshot() {
@@ -82,7 +82,8 @@ class NewPeerTest {
     void isNotTakenInByALeaderThatFailsToSendToIt(@TempDir Path directory) throws IOException {
         List<HostPort> addresses = TestGroup.freeAddresses(2);
         HostPort leader = addresses.getFirst();
-        RaftProperties settings = Settings.peer(PeerConfig.of("m1", "m1@" + leader, directory));
+        RaftProperties settings =
+                RatisSettings.peer(PeerConfig.of("m1", "m1@" + leader, directory));
         RaftConfigKeys.Rpc.setType(settings, new Exhausted());
         try (RaftServer server =
                 RaftServer.newBuilder()
@@ -105,7 +106,8 @@ class NewPeerTest {
 
     @Test
     void isSentNoMoreAtOnceThanAnEighthOfTheHeap(@TempDir Path directory) {
-        RaftProperties settings = Settings.peer(PeerConfig.of("m1", "m1@127.0.0.1:1", directory));
+        RaftProperties settings =
+                RatisSettings.peer(PeerConfig.of("m1", "m1@127.0.0.1:1", directory));
         long chunk = RaftServerConfigKeys.Log.Appender.snapshotChunkSizeMax(settings).getSize();
         int chunks = GrpcConfigKeys.Server.installSnapshotRequestElementLimit(settings);
         assertTrue(chunk * chunks <= (128 << 20) / 8, chunk + " bytes, " + chunks + " times");

@@ -30,36 +30,36 @@ class PeerReconnectTest {
     @Test
     void reconnectsOnceWhenAPeerIsBack() {
         listening.remove(FIRST);
-        peerReconnect.look();
-        peerReconnect.look();
+        peerReconnect.poll();
+        peerReconnect.poll();
         assertEquals(List.of(), reconnected);
 
         listening.add(FIRST);
-        peerReconnect.look();
-        peerReconnect.look();
+        peerReconnect.poll();
+        peerReconnect.poll();
         assertEquals(List.of(FIRST), reconnected);
     }
 
     @Test
-    void leavesAloneWhoWasNeverAway() {
-        peerReconnect.look();
+    void doesNotReconnectToAPeerThatStayedReachable() {
+        peerReconnect.poll();
         assertEquals(List.of(), reconnected);
     }
 
     @Test
     void leavesTheConnectionsOfALedGroupToItsLeader() {
         listening.remove(SECOND);
-        peerReconnect.look();
+        peerReconnect.poll();
         led = true;
-        peerReconnect.look();
+        peerReconnect.poll();
         listening.add(SECOND);
         led = false;
-        peerReconnect.look();
+        peerReconnect.poll();
         assertEquals(List.of(), reconnected);
     }
 
     @Test
-    void tellsWhoListens() throws IOException {
+    void detectsWhetherAPeerListens() throws IOException {
         HostPort address;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new HostPort("127.0.0.1", socket.getLocalPort());

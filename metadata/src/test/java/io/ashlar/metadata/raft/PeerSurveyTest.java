@@ -32,7 +32,7 @@ class PeerSurveyTest {
                                 return member(LEADER, asked.incrementAndGet() == 1);
                             }
                             awaitLeader(heard);
-                            return new Word.Silence(PeerState.Role.SILENT, "frozen");
+                            return new GroupInfo.Unavailable(PeerState.Role.SILENT, "frozen");
                         });
         survey.over().join();
         assertEquals(2, asked.get());
@@ -48,7 +48,7 @@ class PeerSurveyTest {
                         peer -> {
                             asked.incrementAndGet();
                             return peer.equals(THIRD)
-                                    ? new Word.Silence(PeerState.Role.SILENT, "frozen")
+                                    ? new GroupInfo.Unavailable(PeerState.Role.SILENT, "frozen")
                                     : member(peer, peer.equals(LEADER));
                         });
         survey.over().join();
@@ -64,8 +64,9 @@ class PeerSurveyTest {
         }
     }
 
-    private static Word member(HostPort address, boolean leads) {
+    private static GroupInfo member(HostPort address, boolean leads) {
         List<RaftPeer> peers = List.copyOf(Group.of(ALL).getPeers());
-        return new Word.Member(Group.peerId(address), leads, peers, new Word.Reach(7, 7));
+        return new GroupInfo.Member(
+                Group.peerId(address), leads, peers, new GroupInfo.LogIndexes(7, 7));
     }
 }

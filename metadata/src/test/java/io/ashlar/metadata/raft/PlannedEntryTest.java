@@ -87,7 +87,7 @@ class PlannedEntryTest {
                 new Command.CreateVolume(
                         new UUID(1, 1),
                         "large",
-                        (long) PlannedEntry.EXTENTS << 20,
+                        (long) PlannedEntry.MAX_EXTENTS << 20,
                         1 << 20,
                         new VolumePolicy(3, 1));
         assertEquals(2, plan(Event.LEVEL, create("a"), large, create("b")).plans().size());
@@ -108,7 +108,7 @@ class PlannedEntryTest {
     }
 
     @Test
-    void leasesShareNoEntryWhileAPeerMayStillGoBack() {
+    void leasesShareNoEntryWhileAPeerMayBeDowngraded() {
         Command[] leases = {acquire("a"), acquire("b")};
         assertEquals(1, plan(Event.LEVEL, leases).events().size());
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class ProcessProbeTest {
 
     private final List<ServerRow> ended = new ArrayList<>();
-    private ProcessProbe.Met meeting = ProcessProbe.Met.OPEN;
+    private ProcessProbe.Result meeting = ProcessProbe.Result.OPEN;
     private int knocks;
     private final ProcessProbe probe =
             new ProcessProbe(
@@ -42,30 +42,30 @@ class ProcessProbeTest {
     }
 
     private void quiet(long nonce) {
-        probe.learn(List.of(process(nonce)));
-        probe.knock(List.of(process(nonce)), ended::add);
+        probe.probeNew(List.of(process(nonce)));
+        probe.probeQuiet(List.of(process(nonce)), ended::add);
     }
 
     @Test
-    void whoAcceptedAndRefusesHasEnded() {
+    void aProcessThatAcceptedAndNowRefusesHasExited() {
         quiet(1);
         assertEquals(List.of(), ended);
-        meeting = ProcessProbe.Met.REFUSED;
+        meeting = ProcessProbe.Result.REFUSED;
         quiet(1);
         assertEquals(List.of(process(1)), ended);
     }
 
     @Test
-    void whoDoesNotAnswerMayBeAlive() {
+    void aProcessThatDoesNotAnswerMayBeAlive() {
         quiet(1);
-        meeting = ProcessProbe.Met.NOTHING;
+        meeting = ProcessProbe.Result.NO_ANSWER;
         quiet(1);
         assertEquals(List.of(), ended);
     }
 
     @Test
-    void whoNeverAcceptedIsBehindAFirewall() {
-        meeting = ProcessProbe.Met.REFUSED;
+    void aProcessThatNeverAcceptedMayBeBehindAFirewall() {
+        meeting = ProcessProbe.Result.REFUSED;
         quiet(1);
         quiet(1);
         assertEquals(List.of(), ended);
@@ -73,9 +73,9 @@ class ProcessProbeTest {
     }
 
     @Test
-    void whatIsKnownOfAProcessSaysNothingOfTheNext() {
+    void aRestartedProcessIsProbedAgain() {
         quiet(1);
-        meeting = ProcessProbe.Met.REFUSED;
+        meeting = ProcessProbe.Result.REFUSED;
         quiet(2);
         assertEquals(List.of(), ended);
     }
@@ -85,8 +85,8 @@ class ProcessProbeTest {
         HostPort address;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = new HostPort("127.0.0.1", socket.getLocalPort());
-            assertEquals(ProcessProbe.Met.OPEN, ProcessProbe.connect(address));
+            assertEquals(ProcessProbe.Result.OPEN, ProcessProbe.connect(address));
         }
-        assertEquals(ProcessProbe.Met.REFUSED, ProcessProbe.connect(address));
+        assertEquals(ProcessProbe.Result.REFUSED, ProcessProbe.connect(address));
     }
 }

@@ -32,7 +32,7 @@ class ProposalsTest {
         Plan plan =
                 Planner.plan(
                         tables,
-                        GROUP.making(proposals.underWay()),
+                        GROUP.making(proposals.inFlightUsage()),
                         createVolume(volume, GIB, mirrors));
         return ((Plan.Proposed) plan).event();
     }
@@ -52,7 +52,7 @@ class ProposalsTest {
     }
 
     @Test
-    void onlyWhoMakesSomethingMeanwhileIsLate() {
+    void onlyAConcurrentCreationIsLate() {
         Proposals.Proposal first = proposals.begin(plan("first", 2), 0);
         assertFalse(first.late());
         assertTrue(proposals.begin(plan("second", 2), 1).late());
@@ -60,16 +60,16 @@ class ProposalsTest {
     }
 
     @Test
-    void whatIsAppliedDroppedOrOfAnEarlierLeadershipCountsNoMore() {
+    void appliedExpiredAndEarlierProposalsAreForgotten() {
         Proposals.Proposal applied = proposals.begin(plan("applied", 2), 0);
         proposals.ended(applied);
-        assertEquals(Map.of(), proposals.underWay());
+        assertEquals(Map.of(), proposals.inFlightUsage());
 
         proposals.begin(plan("dropped", 2), 0);
         long later = Duration.ofSeconds(11).toNanos();
         assertFalse(proposals.begin(plan("next", 2), later).late());
 
         proposals.restart();
-        assertEquals(Map.of(), proposals.underWay());
+        assertEquals(Map.of(), proposals.inFlightUsage());
     }
 }

@@ -92,7 +92,9 @@ class RepeatedCallTest {
                 RetryCache.Entry kept =
                         server.getDivision(Group.ID).getRetryCache().getIfPresent(id);
                 int bytes = kept.getReplyFuture().join().getMessage().size();
-                assertTrue(bytes <= CommandReply.SHORT, peer + " keeps " + bytes + " bytes");
+                assertTrue(
+                        bytes <= CommandReply.MAX_CACHED_BYTES,
+                        peer + " keeps " + bytes + " bytes");
             }
 
             assertEquals(made, view(client.submit(create)));

@@ -27,7 +27,7 @@ class RequestGateTest {
     private static final Duration LIMIT = Duration.ofHours(1);
 
     private final AtomicLong now = new AtomicLong();
-    private final CallLimit limit = new CallLimit(LIMIT, now::get);
+    private final CallDeadline limit = new CallDeadline(LIMIT, now::get);
     private final RequestGate gate = new RequestGate(limit);
     private final AtomicInteger sent = new AtomicInteger();
     private final CompletableFuture<Boolean> reply = new CompletableFuture<>();

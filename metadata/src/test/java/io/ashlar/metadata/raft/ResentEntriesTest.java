@@ -93,7 +93,8 @@ class ResentEntriesTest {
         RaftServer peer =
                 RaftServer.newBuilder()
                         .setServerId(Group.peerId(self))
-                        .setProperties(Settings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
+                        .setProperties(
+                                RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, directory)))
                         .setStateMachine(new Slow())
                         .setGroup(Group.of(addresses))
                         .build();
@@ -105,7 +106,7 @@ class ResentEntriesTest {
     @Test
     void areInTheLogWhenThePeerSaysSo(@TempDir Path directory) throws IOException {
         try (RaftServer peer = peer(directory)) {
-            RaftServer seen = SyncedAnswers.of(peer);
+            RaftServer seen = DurableAppends.of(peer);
             CompletableFuture<AppendEntriesReplyProto> one = seen.appendEntriesAsync(first(1));
             CompletableFuture<AppendEntriesReplyProto> two = seen.appendEntriesAsync(first(2));
             written.complete(true);
@@ -123,7 +124,7 @@ class ResentEntriesTest {
     void areNotReportedAsCommittedBeforeTheyAreSynced(@TempDir Path directory) throws IOException {
         firstSlowIndex = 1;
         try (RaftServer peer = peer(directory)) {
-            RaftServer seen = SyncedAnswers.of(peer);
+            RaftServer seen = DurableAppends.of(peer);
             var _ = seen.appendEntriesAsync(first(1)).orTimeout(10, TimeUnit.SECONDS).join();
             var _ = seen.appendEntriesAsync(first(2));
             AppendEntriesRequestProto heartbeat =
@@ -142,7 +143,7 @@ class ResentEntriesTest {
     @Test
     void areOnStableStorageWhenThePeerSaysSo(@TempDir Path directory) throws IOException {
         try (RaftServer peer = peer(directory)) {
-            RaftServer seen = SyncedAnswers.of(peer);
+            RaftServer seen = DurableAppends.of(peer);
             var _ = seen.appendEntriesAsync(first(1));
             CompletableFuture<AppendEntriesReplyProto> again = seen.appendEntriesAsync(first(1));
             assertFalse(again.isDone(), "the first is still being written");

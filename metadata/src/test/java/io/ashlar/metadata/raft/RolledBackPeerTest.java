@@ -160,11 +160,11 @@ class RolledBackPeerTest {
         try (RaftServer unreached =
                         RaftServer.newBuilder()
                                 .setServerId(group.division("m1").getId())
-                                .setProperties(Settings.peer(alone))
+                                .setProperties(RatisSettings.peer(alone))
                                 .setStateMachine(new BaseStateMachine())
                                 .build();
-                PeerWatch _ =
-                        new PeerWatch(
+                PeerWatchdog _ =
+                        new PeerWatchdog(
                                 group.config("m1"),
                                 unreached,
                                 new KnownCommits(elsewhere),

@@ -79,7 +79,8 @@ class SlowDiskTest {
             RaftServer server =
                     RaftServer.newBuilder()
                             .setServerId(Group.peerId(self))
-                            .setProperties(Settings.peer(PeerConfig.of("m1", "m1@" + self, own)))
+                            .setProperties(
+                                    RatisSettings.peer(PeerConfig.of("m1", "m1@" + self, own)))
                             .setStateMachine(machine)
                             .setGroup(Group.of(addresses))
                             .build();
@@ -106,16 +107,16 @@ class SlowDiskTest {
     }
 
     @Test
-    void aLeaderWithASlowDiskHasAnotherOneLead() throws IOException {
+    void aLeaderWithASlowDiskTransfersLeadership() throws IOException {
         Peer slow = leader();
         AtomicLong now = new AtomicLong();
-        Successor successor = new Successor("m1");
-        successor.restart(0);
+        SlowLeaderTransfer slowLeader = new SlowLeaderTransfer("m1");
+        slowLeader.restart(0);
         slow.machine.flushed = new CompletableFuture<>();
         CompletableFuture<RaftClientReply> waits = slow.change();
         TestGroup.await(() -> {
             if (slow.leads()) {
-                successor.look(
+                slowLeader.poll(
                         slow.server,
                         slow.division(),
                         now.addAndGet(TimeUnit.MILLISECONDS.toNanos(100)));

@@ -52,7 +52,7 @@ class SlowSnapshotTest {
                 RaftMetadataClient client = client(peer, Duration.ofSeconds(20));
                 RaftMetadataClient hasty = client(peer, TERM.multipliedBy(3))) {
             TestGroup.await(() -> client.submit(register(1, 1)) instanceof Answer.Registered);
-            try (Heart heart = new Heart(client, 1)) {
+            try (HeartbeatLoop heart = new HeartbeatLoop(client, 1)) {
                 TestGroup.await(() -> heart.beats() > 0);
                 for (int n = 2; begun.getCount() > 0; n++) {
                     Command register = register(n, 1);

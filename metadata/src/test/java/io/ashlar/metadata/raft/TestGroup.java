@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** Three metadata peers in this process, on free ports. */
 final class TestGroup implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration START = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TestGroup.class);
@@ -198,14 +198,14 @@ final class TestGroup implements AutoCloseable {
 
     /** Waits for what other threads bring about: longer than they need on a busy machine. */
     static void await(BooleanSupplier condition) {
-        await(PATIENCE, condition);
+        await(TIMEOUT, condition);
     }
 
-    private static void await(Duration patience, BooleanSupplier condition) {
-        long end = System.nanoTime() + patience.toNanos();
+    private static void await(Duration timeout, BooleanSupplier condition) {
+        long end = System.nanoTime() + timeout.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                fail("did not come about within " + patience.toSeconds() + " s");
+                fail("did not come about within " + timeout.toSeconds() + " s");
             }
             LockSupport.parkNanos(5_000_000);
         }

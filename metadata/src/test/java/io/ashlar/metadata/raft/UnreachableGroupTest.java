@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class UnreachableGroupTest {
 
     @Test
-    void saysWhyNobodyAnswersInPlainWords() {
+    void explainsWhyNoPeerAnswers() {
         int free = TestGroup.freePorts(1).getFirst();
         List<HostPort> peers = List.of(HostPort.parse("127.0.0.1:" + free));
         try (RaftMetadataClient client = new RaftMetadataClient(peers, Duration.ofMillis(100))) {

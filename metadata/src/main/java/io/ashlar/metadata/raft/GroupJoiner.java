@@ -1,0 +1,223 @@
+package io.ashlar.metadata.raft;
+
+import io.ashlar.common.config.HostPort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a peer whose disk holds nothing comes into its group. It may have been in it before, on a
+ * disk that is lost: then it has voted, and committed entries were counted as being there. So it
+ * has no voice until a leader has brought it up to date.
+ *
+ * <p>If the group lives: 1. the leader takes out the peer that it was, and from then on counts on
+ * nothing that was on the lost disk; 2. this one opens an empty log, without a vote; 3. the leader
+ * copies the log or a snapshot to it and takes it in. If <em>every</em> other peer has nothing
+ * either, there never was a group, and they form one. In any other case it waits.
+ *
+ * <p>Has a thread of its own until then.
+ */
+final class GroupJoiner implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GroupJoiner.class);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final PeerConfig config;
+    private final PeerDirectory directory;
+    private final RaftServer server;
+    private final Halt halt;
+    private final Runnable admitted;
+    private final GroupAdminClient admin;
+    private final RaftPeer self;
+    private final Thread thread;
+    private volatile boolean closed;
+    private volatile boolean joined;
+    private boolean logOpen;
+    private String lastLogged = "";
+    private String lastMissing = "";
+
+    /**
+     * Begins to look for the group.
+     *
+     * @param server runs, without the group
+     * @param admitted called once, when this peer is a member
+     */
+    GroupJoiner(
+            PeerConfig config,
+            PeerDirectory directory,
+            RaftServer server,
+            Halt halt,
+            Runnable admitted) {
+        this.config = config;
+        this.directory = directory;
+        this.server = server;
+        this.halt = halt;
+        this.admitted = admitted;
+        this.admin = new GroupAdminClient(config.tls());
+        this.self = Group.of(List.of(config.self().address())).getPeers().iterator().next();
+        this.thread =
+                Thread.ofPlatform().name(config.id() + "-admission").daemon().start(this::run);
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                if (tryToJoin()) {
+                    admitted.run();
+                    joined = true;
+                    return;
+                }
+                LockSupport.parkNanos(POLL_INTERVAL_NANOS);
+            }
+        } catch (IOException | RuntimeException e) {
+            if (!closed) {
+                halt.now("metadata peer " + config.id() + " cannot begin its log", e);
+            }
+        }
+    }
+
+    /** Goes as far as it can; whether this peer is a member now. */
+    private boolean tryToJoin() throws IOException {
+        if (server.getLifeCycleState().isClosingOrClosed()) {
+            throw new IOException("closed by Ratis");
+        }
+        if (logOpen && isMember(server.getDivision(Group.ID))) {
+            directory.markJoined();
+            logOnce("is up to date and a member of the group");
+            return true;
+        }
+        Map<HostPort, GroupInfo> infos = admin.ask(others());
+        Optional<GroupInfo.Member> leader = GroupAdminClient.leader(infos);
+        if (leader.isPresent()) {
+            joinThrough(leader.get());
+        } else if (infos.values().stream().allMatch(GroupInfo.Empty.class::isInstance)) {
+            logOnce("forms a new group: no peer holds anything");
+            // In this order: from the first vote on, what is on this disk counts.
+            directory.markJoined();
+            open(Group.of(config.peers().stream().map(PeerAddress::address).toList()));
+            return true;
+        } else {
+            String missing = missing(infos);
+            if (missing.equals(lastMissing)) { // twice in a row: not only slow
+                logOnce("has an empty disk and waits for " + missing);
+            }
+            lastMissing = missing;
+        }
+        return false;
+    }
+
+    private List<HostPort> others() {
+        return config.peers().stream()
+                .map(PeerAddress::address)
+                .filter(address -> !address.equals(config.self().address()))
+                .toList();
+    }
+
+    private static String missing(Map<HostPort, GroupInfo> infos) {
+        return infos.values().stream().anyMatch(GroupInfo.Member.class::isInstance)
+                ? "the group to have a leader"
+                : infos.entrySet().stream()
+                        .filter(e -> e.getValue() instanceof GroupInfo.Unavailable)
+                        .map(e -> e.getKey() + tlsProblem((GroupInfo.Unavailable) e.getValue()))
+                        .sorted()
+                        .collect(
+                                Collectors.joining(
+                                        ", ",
+                                        "",
+                                        ": the first start of a group needs all of its peers"));
+    }
+
+    private static String tlsProblem(GroupInfo.Unavailable unavailable) {
+        return unavailable.role() == PeerState.Role.REFUSING ? " (" + unavailable.why() + ")" : "";
+    }
+
+    private void joinThrough(GroupInfo.Member leader) throws IOException {
+        List<RaftPeer> without =
+                leader.peers().stream().filter(peer -> !isSelf(peer.getId())).toList();
+        boolean listed = without.size() < leader.peers().size();
+        if (listed && !logOpen && leader.hears().contains(self.getId())) {
+            // Its previous process a moment ago, or the original of a clone (PeerWatchdog).
+            logOnce(
+                    "has an empty disk, and waits while the leader hears from a peer at its address");
+        } else if (listed && !logOpen) {
+            logOnce("has an empty disk: the group is to forget the one that it had");
+            change(leader, without);
+        } else if (!logOpen) {
+            open(RaftGroup.valueOf(Group.ID));
+            logOpen = true;
+        } else if (!listed) {
+            logOnce("has an empty log and is to be brought up to date");
+            change(leader, Stream.concat(without.stream(), Stream.of(self)).toList());
+        }
+    }
+
+    private boolean isSelf(RaftPeerId id) {
+        return id.equals(self.getId());
+    }
+
+    private void change(GroupInfo.Member leader, List<RaftPeer> wanted) {
+        try {
+            admin.change(leader, wanted);
+        } catch (IOException e) {
+            // Under way, or overtaken: the next look shows what became of it.
+            LOG.debug("{}: the group is not yet changed", config.id(), e);
+        }
+    }
+
+    /** Takes part in the group from here on, with a vote if its peers include this one. */
+    private void open(RaftGroup group) throws IOException {
+        RaftClientReply reply =
+                server.groupManagement(
+                        GroupManagementRequest.newAdd(
+                                ClientId.randomId(),
+                                server.getId(),
+                                CallId.getAndIncrement(),
+                                group,
+                                false));
+        if (!reply.isSuccess()) {
+            throw new IOException("cannot open the log", reply.getException());
+        }
+    }
+
+    /** By a configuration that is committed: one that is not may yet be undone. */
+    private boolean isMember(Division division) {
+        var configuration = division.getRaftConf();
+        return configuration.getCurrentPeers().stream().anyMatch(peer -> isSelf(peer.getId()))
+                && division.getRaftLog().getLastCommittedIndex()
+                        >= configuration.getLogEntryIndex();
+    }
+
+    /** Whether this peer is a member. */
+    boolean hasJoined() {
+        return joined;
+    }
+
+    private void logOnce(String what) {
+        if (!lastLogged.equals(what)) {
+            lastLogged = what;
+            LOG.info("metadata peer {} {}", config.id(), what);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}

@@ -1,0 +1,36 @@
+package io.ashlar.metadata.raft;
+
+import io.ashlar.common.config.HostPort;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * The peers of one configuration of the group with their names, worked out once: every answer needs
+ * them.
+ *
+ * @param names as {@link PeerNames#of} gives them
+ * @param named the same by address
+ * @param ids as {@link PeerNames#id} gives them
+ */
+record GroupMembers(
+        List<RaftPeer> peers,
+        List<String> names,
+        Map<HostPort, String> named,
+        Map<RaftPeerId, String> ids) {
+    static final GroupMembers NONE = of(List.of(), new PeerNames(List.of()));
+
+    static GroupMembers of(List<RaftPeer> peers, PeerNames known) {
+        Map<HostPort, String> named = new LinkedHashMap<>();
+        Map<RaftPeerId, String> ids = new HashMap<>();
+        for (RaftPeer peer : peers) {
+            HostPort address = Group.address(peer);
+            named.put(address, known.of(List.of(address)).getFirst());
+            ids.put(peer.getId(), known.id(address));
+        }
+        return new GroupMembers(peers, List.copyOf(known.of(named.keySet())), named, ids);
+    }
+}

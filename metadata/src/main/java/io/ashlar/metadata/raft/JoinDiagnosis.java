@@ -1,0 +1,132 @@
+package io.ashlar.metadata.raft;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.StorageException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A peer that is to come into a group, as it is seen from outside. It comes by itself if it was
+ * started well; else this says what is wrong.
+ */
+final class JoinDiagnosis {
+
+    /** It asks the group five times a second; only a busy machine takes as long. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** For a copy of the tables. */
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
+
+    private final PeerAddress self;
+    private final String start;
+    private GroupInfo last = GroupInfo.BUSY;
+    private long since = Long.MAX_VALUE;
+
+    /**
+     * Looks for it from now on.
+     *
+     * @param group the peers that there are, as {@code id@host:port} or {@code host:port}
+     * @throws StorageException {@code INVALID} if one of them has its id
+     */
+    JoinDiagnosis(PeerAddress self, List<String> group) {
+        for (String peer : group) {
+            if (peer.startsWith(self.id() + "@") && !peer.equals(self.toString())) {
+                throw new StorageException(
+                        ErrorCode.INVALID,
+                        "%s is a metadata peer already: choose another id than '%s'"
+                                .formatted(peer, self.id()));
+            }
+        }
+        this.self = self;
+        this.start =
+                "'ashlar metadata --id %s --peers %s --dir EMPTY_DIR'"
+                        .formatted(
+                                self.id(),
+                                Stream.concat(
+                                                Stream.of(self.toString()),
+                                                group.stream()
+                                                        .filter(peer -> peer.contains("@"))
+                                                        .filter(peer ->
+                                                                !peer.equals(self.toString())))
+                                        .collect(Collectors.joining(",")));
+    }
+
+    /**
+     * Whether it is a member.
+     *
+     * @param leader of the group
+     * @param peerInfo what the peer says of itself
+     * @param now in nanoseconds
+     * @throws StorageException if it does not become one
+     */
+    boolean hasJoined(GroupInfo.Member leader, GroupInfo peerInfo, long now) {
+        List<HostPort> members = leader.peers().stream().map(Group::address).toList();
+        if (members.contains(self.address()) && !isBehind(peerInfo)) {
+            return true;
+        }
+        if (!peerInfo.equals(last) || since == Long.MAX_VALUE) {
+            last = peerInfo;
+            since = now;
+        }
+        boolean late = now - since > TIMEOUT.toNanos();
+        switch (peerInfo) {
+            case GroupInfo.Unavailable(PeerState.Role role, String why) -> {
+                if (late || role != PeerState.Role.BUSY) {
+                    throw fault("does not answer (" + why + "): start it there with " + start);
+                }
+            }
+            case GroupInfo.Empty(boolean joining) -> {
+                if (joining && now - since > COPY_TIMEOUT.toNanos()) {
+                    throw fault("is being brought up to date: 'ashlar status' shows when it is");
+                }
+                if (late && !joining) {
+                    throw fault(
+                            "has an empty disk and asks no peer of this group: start it again with "
+                                    + start);
+                }
+            }
+            case GroupInfo.Member member -> {
+                if (isForeign(member, members)) {
+                    throw fault(
+                            "holds the tables of another group: if nobody needs them, start it"
+                                    + " again with "
+                                    + start);
+                }
+                if (late) {
+                    throw fault(
+                            "holds an old log of this group and cannot come back with it: start it"
+                                    + " again with "
+                                    + start);
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether its own log does not make it a member yet. */
+    private boolean isBehind(GroupInfo peerInfo) {
+        return switch (peerInfo) {
+            case GroupInfo.Unavailable _ -> false;
+            case GroupInfo.Empty _ -> true;
+            case GroupInfo.Member member ->
+                    member.peers().stream()
+                            .noneMatch(peer -> Group.address(peer).equals(self.address()));
+        };
+    }
+
+    /** Whether its log names others, or itself alone; one that is being filled names nobody yet. */
+    private boolean isForeign(GroupInfo.Member peerInfo, List<HostPort> members) {
+        return !peerInfo.peers().isEmpty()
+                && peerInfo.peers().stream()
+                        .map(Group::address)
+                        .filter(peer -> !peer.equals(self.address()))
+                        .noneMatch(members::contains);
+    }
+
+    private StorageException fault(String what) {
+        return new StorageException(ErrorCode.UNAVAILABLE, self + " " + what);
+    }
+}

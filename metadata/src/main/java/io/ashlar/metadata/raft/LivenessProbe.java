@@ -1,0 +1,92 @@
+package io.ashlar.metadata.raft;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.config.TlsFiles;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+
+/**
+ * Whether a peer's process is awake: it greets whoever connects, as HTTP/2 has it. The kernel
+ * connects to a frozen one all the same, and gRPC would wait for it until its call's time is over.
+ */
+final class LivenessProbe {
+
+    private static final int CONNECT_MILLIS = 500;
+    private static final int READ_TIMEOUT_MILLIS = 800;
+
+    /** What a client says first; one that uses TLS does not understand it, and says so. */
+    private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
+
+    /** One without content. */
+    private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+
+    /** A frame's length begins with it; a TLS alert does not. */
+    private static final int FRAME = 0;
+
+    private LivenessProbe() {}
+
+    /** Why a peer does not greet, after a second and a half at most; empty if it does. */
+    static Optional<GroupInfo.Unavailable> check(HostPort peer, Optional<TlsFiles> tls) {
+        try (Socket plain = new Socket()) {
+            try {
+                plain.connect(peer.resolve(), CONNECT_MILLIS);
+            } catch (UnknownHostException e) {
+                return unavailable(PeerState.Role.UNREACHABLE, "no machine of that name is known");
+            } catch (IOException e) {
+                return unavailable(PeerState.Role.UNREACHABLE, "not reached");
+            }
+            plain.setSoTimeout(READ_TIMEOUT_MILLIS);
+            Socket socket = tls.isPresent() ? secured(plain, peer, tls.get()) : plain;
+            socket.getOutputStream().write(PREFACE);
+            socket.getOutputStream().write(SETTINGS);
+            return socket.getInputStream().read() == FRAME
+                    ? Optional.empty()
+                    : unavailable(PeerState.Role.REFUSING, "perhaps only one side uses TLS");
+        } catch (SocketTimeoutException e) {
+            return unavailable(
+                    PeerState.Role.SILENT, "connected, but silent: frozen or overloaded");
+        } catch (IOException e) {
+            return TlsDiagnosis.of(e)
+                    .map(why -> new GroupInfo.Unavailable(PeerState.Role.REFUSING, why))
+                    .or(() -> unavailable(PeerState.Role.UNREACHABLE, "closes the connection"));
+        }
+    }
+
+    private static Optional<GroupInfo.Unavailable> unavailable(PeerState.Role role, String why) {
+        return Optional.of(new GroupInfo.Unavailable(role, why));
+    }
+
+    private static Socket secured(Socket plain, HostPort peer, TlsFiles tls) throws IOException {
+        SSLContext context;
+        try {
+            context = SSLContext.getInstance("TLS");
+            context.init(
+                    new KeyManager[] {tls.keyManager()},
+                    new TrustManager[] {tls.trustManager()},
+                    null);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("the JDK has no TLS", e);
+        }
+        SSLSocket socket =
+                (SSLSocket)
+                        context.getSocketFactory()
+                                .createSocket(plain, peer.host(), peer.port(), true);
+        SSLParameters parameters = socket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        parameters.setApplicationProtocols(new String[] {"h2"});
+        socket.setSSLParameters(parameters);
+        socket.startHandshake();
+        return socket;
+    }
+}

@@ -1,0 +1,137 @@
+package io.ashlar.metadata.raft;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Once a second, on a thread of its own: saves the {@link KnownCommits}, and halts this peer if it
+ * is the clone of one that runs. The group talks to the original then, and never reaches the clone.
+ */
+final class PeerWatchdog implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerWatchdog.class);
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** In a row. One may be of this peer's previous process, whose messages were delayed. */
+    private static final int SIGHTINGS = 3;
+
+    private final PeerConfig config;
+    private final RaftServer server;
+    private final KnownCommits commits;
+    private final BooleanSupplier reached;
+    private final Halt halt;
+    private final Thread thread;
+    private volatile boolean closed;
+    private boolean saveFailed;
+
+    /**
+     * Begins to watch.
+     *
+     * @param reached whether a leader has reached this process
+     */
+    PeerWatchdog(
+            PeerConfig config,
+            RaftServer server,
+            KnownCommits commits,
+            BooleanSupplier reached,
+            Halt halt) {
+        this.config = config;
+        this.server = server;
+        this.commits = commits;
+        this.reached = reached;
+        this.halt = halt;
+        this.thread = Thread.ofPlatform().name(config.id() + "-watch").daemon().start(this::run);
+    }
+
+    private void run() {
+        boolean original = false;
+        int sightings = 0;
+        // An ordinary start is over by then, and asks nothing.
+        LockSupport.parkNanos(PERIOD_NANOS);
+        while (!closed) {
+            LockSupport.parkNanos(PERIOD_NANOS);
+            saveUnlessClosed();
+            original = original || isOriginal();
+            sightings = !original && !closed && isHeardByOthers() ? sightings + 1 : 0;
+            if (sightings == SIGHTINGS && !isOriginal() && !closed) {
+                refuse();
+                return;
+            }
+        }
+    }
+
+    private boolean isOriginal() {
+        return reached.getAsBoolean() || division().filter(d -> d.getInfo().isLeader()).isPresent();
+    }
+
+    private boolean isHeardByOthers() {
+        HostPort address = config.self().address();
+        RaftPeerId self = Group.peerId(address);
+        List<HostPort> others =
+                config.peers().stream()
+                        .map(PeerAddress::address)
+                        .filter(other -> !other.equals(address))
+                        .toList();
+        return new GroupAdminClient(config.tls())
+                .ask(others).values().stream()
+                        .anyMatch(peerInfo ->
+                                peerInfo instanceof GroupInfo.Member m && m.hears().contains(self));
+    }
+
+    private void refuse() {
+        String reason =
+                "another process runs as metadata peer %s: the group talks to that one. If this machine is a clone, do not start the peer here, or give it a new id, its own address and an empty directory"
+                        .formatted(config.self());
+        halt.now(reason, new StorageException(ErrorCode.IN_USE, "duplicate metadata peer"));
+    }
+
+    /** Empty until a peer with an empty directory has opened its log. */
+    private Optional<Division> division() {
+        try {
+            return Optional.of(server.getDivision(Group.ID));
+        } catch (IOException e) {
+            LOG.trace("{}: no group", config.id(), e);
+            return Optional.empty();
+        }
+    }
+
+    private synchronized void saveUnlessClosed() {
+        if (closed) {
+            return;
+        }
+        try {
+            division().ifPresent(commits::update);
+            commits.save();
+            saveFailed = false;
+        } catch (IOException e) {
+            if (!saveFailed) {
+                LOG.warn(
+                        "{}: cannot save the other peers' commit indexes: {}",
+                        config.id(),
+                        Reason.of(e));
+            }
+            saveFailed = true;
+        }
+    }
+
+    /** Saves a last time; nothing is written to the directory afterwards. */
+    @Override
+    public synchronized void close() {
+        saveUnlessClosed();
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+}

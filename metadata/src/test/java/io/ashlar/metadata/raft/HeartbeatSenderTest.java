@@ -1,0 +1,181 @@
+package io.ashlar.metadata.raft;
+
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.codec.ReplyCodec;
+import java.net.InetSocketAddress;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import static io.ashlar.metadata.catalog.Cluster.register;
+import static io.ashlar.metadata.catalog.Cluster.server;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Query;
+import java.io.IOException;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Heartbeats on a stream: who answers them, and when they have to go the usual way. */
+@Timeout(120)
+final class HeartbeatSenderTest {
+    private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);
+    private static final Duration LONG = Duration.ofSeconds(30);
+
+    @TempDir private Path directory;
+
+    private static HeartbeatSender to(Object address, Optional<TlsFiles> tls, Duration patience) {
+        HeartbeatSender heartbeats =
+                new HeartbeatSender(tls, patience, () -> false, Optional.empty());
+        heartbeats.answeredBy(address.toString(), BEAT);
+        return heartbeats;
+    }
+
+    private static boolean registered(HeartbeatSender heartbeats) {
+        return ((Answer.Heard) heartbeats.send(BEAT).orElseThrow()).registered();
+    }
+
+    private MetadataPeer alone(Optional<TlsFiles> tls) {
+        String peers = "m@127.0.0.1:" + TestGroup.freePorts(1).getFirst();
+        MetadataPeer peer =
+                MetadataPeer.start(PeerConfig.of("m", peers, directory.resolve("m")).withTls(tls));
+        TestGroup.await(peer::leads);
+        return peer;
+    }
+
+    @Test
+    void theLeaderAnswersFromItsLatestTablesAndOnlyWithACertificate() throws Exception {
+        Optional<TlsFiles> tls = Optional.of(certificate());
+        try (MetadataPeer peer = alone(tls);
+                RaftMetadataClient client =
+                        new RaftMetadataClient(List.of(peer.address()), LONG, tls);
+                HeartbeatSender known = to(peer.address(), tls, LONG);
+                HeartbeatSender stranger = to(peer.address(), Optional.empty(), LONG)) {
+            TestGroup.await(() -> client.ask(new Query.ShowStatus(true)) instanceof Answer.Status);
+            assertFalse(registered(known));
+            assertInstanceOf(Answer.Registered.class, client.submit(register(1, 1)));
+            assertTrue(registered(known));
+
+            assertEquals(Optional.empty(), stranger.send(BEAT));
+        }
+    }
+
+    @Test
+    void theStreamIsNotUsedWhileTheServersOtherCallsFail() {
+        AtomicBoolean cutOff = new AtomicBoolean();
+        try (MetadataPeer peer = alone(Optional.empty());
+                HeartbeatSender heartbeats =
+                        new HeartbeatSender(
+                                Optional.empty(), LONG, cutOff::get, Optional.empty())) {
+            heartbeats.answeredBy(peer.address().toString(), BEAT);
+            assertTrue(heartbeats.send(BEAT).isPresent());
+
+            cutOff.set(true);
+            assertEquals(Optional.empty(), heartbeats.send(BEAT));
+        }
+    }
+
+    /** Leaders with an idle mode send an empty message on every stream when the tables change. */
+    @Test
+    void theWakeUpsOfAnEarlierLeaderAreIgnored() throws IOException {
+        ByteString reply =
+                ByteString.copyFrom(ReplyCodec.toBytes(new Reply.Answered(new Answer.Done())));
+        ServerCallHandler<ByteString, ByteString> waking =
+                (call, _) -> {
+                    call.sendHeaders(new Metadata());
+                    call.request(Integer.MAX_VALUE);
+                    return new ServerCall.Listener<>() {
+                        @Override
+                        public void onMessage(ByteString heartbeat) {
+                            List.of(ByteString.EMPTY, reply, ByteString.EMPTY)
+                                    .forEach(call::sendMessage);
+                        }
+                    };
+                };
+        Server leader =
+                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                        .addService(
+                                ServerServiceDefinition.builder(ByteStreams.SERVICE)
+                                        .addMethod(ByteStreams.READ, waking)
+                                        .build())
+                        .build()
+                        .start();
+        try (HeartbeatSender heartbeats =
+                to("127.0.0.1:" + leader.getPort(), Optional.empty(), LONG)) {
+            for (int i = 0; i < 3; i++) {
+                assertEquals(Optional.of(new Answer.Done()), heartbeats.send(BEAT));
+            }
+        } finally {
+            leader.shutdownNow();
+        }
+    }
+
+    private TlsFiles certificate() throws Exception {
+        String command =
+                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=m"
+                        + " -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out cert.pem && cp cert.pem ca.pem";
+        int exit =
+                new ProcessBuilder("sh", "-c", command)
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor();
+        assumeTrue(exit == 0 || System.getenv("CI") != null, "needs openssl");
+        return TlsFiles.in(directory);
+    }
+
+    @Test
+    void aLeaderThatHasLostItsMajorityAnswersNoMore() {
+        try (TestGroup group = new TestGroup(directory, config -> config).startAll()) {
+            TestGroup.await(() -> answers(group.peer(group.leader())));
+            String leader = group.leader();
+
+            Stream.of("m1", "m2", "m3").filter(id -> !id.equals(leader)).forEach(group::stop);
+
+            TestGroup.await(() -> !answers(group.peer(leader)));
+        }
+    }
+
+    private static boolean answers(MetadataPeer peer) {
+        try (HeartbeatSender heartbeats =
+                to(peer.address(), Optional.empty(), Duration.ofSeconds(5))) {
+            return heartbeats.send(BEAT).isPresent();
+        }
+    }
+
+    @Test
+    void aFrozenPeerIsGivenUp() throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                HeartbeatSender heartbeats =
+                        to(
+                                "127.0.0.1:" + frozen.getLocalPort(),
+                                Optional.empty(),
+                                HeartbeatSender.TIMEOUT);
+                Socket accepted = frozen.accept()) {
+            assertEquals(Optional.empty(), heartbeats.send(BEAT));
+
+            accepted.setSoTimeout((int) LONG.toMillis());
+            assertDoesNotThrow(
+                    accepted.getInputStream()::readAllBytes, "the connection stays open");
+        }
+    }
+}
