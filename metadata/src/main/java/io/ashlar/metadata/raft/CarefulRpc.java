@@ -1,5 +1,10 @@
 package io.ashlar.metadata.raft;
 
+import io.ashlar.metadata.raft.transport.DurableAppends;
+import io.ashlar.metadata.raft.transport.ElectionGuard;
+import io.ashlar.metadata.raft.transport.GuardedLogAppender;
+import io.ashlar.metadata.raft.transport.ReadLease;
+import io.ashlar.metadata.raft.transport.RollbackCheck;
 import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;

@@ -7,6 +7,10 @@ import io.ashlar.metadata.codec.Ask;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
+import io.ashlar.metadata.raft.client.TlsDiagnosis;
+import io.ashlar.metadata.raft.leader.PeerReconnect;
+import io.ashlar.metadata.raft.protocol.ClientSettings;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -90,7 +94,7 @@ final class GroupAdminClient {
             return new GroupInfo.Unavailable(PeerState.Role.UNREACHABLE, "not reached");
         }
         RaftPeerId id = Group.peerId(address);
-        RaftProperties longTimeout = RatisSettings.client();
+        RaftProperties longTimeout = ClientSettings.properties();
         RaftClientConfigKeys.Rpc.setRequestTimeout(longTimeout, REQUEST_TIMEOUT);
         try (RaftClient client = client(id, Group.of(List.of(address)), longTimeout)) {
             GroupManagementApi peer = client.getGroupManagementApi(id);
@@ -145,7 +149,8 @@ final class GroupAdminClient {
             return OptionalInt.empty();
         }
         RaftPeerId id = Group.peerId(address);
-        try (RaftClient client = client(id, Group.of(List.of(address)), RatisSettings.client())) {
+        try (RaftClient client =
+                client(id, Group.of(List.of(address)), ClientSettings.properties())) {
             Message request =
                     Message.valueOf(
                             UnsafeByteOperations.unsafeWrap(
@@ -180,7 +185,7 @@ final class GroupAdminClient {
      */
     void change(GroupInfo.Member leader, List<RaftPeer> wanted) throws IOException {
         RaftGroup group = RaftGroup.valueOf(Group.ID, leader.peers());
-        try (RaftClient client = client(leader.id(), group, RatisSettings.client())) {
+        try (RaftClient client = client(leader.id(), group, ClientSettings.properties())) {
             client.admin()
                     .setConfiguration(
                             SetConfigurationRequest.Arguments.newBuilder()
@@ -199,7 +204,7 @@ final class GroupAdminClient {
      */
     Optional<IOException> transfer(GroupInfo.Member leader, HostPort to) {
         RaftGroup group = RaftGroup.valueOf(Group.ID, leader.peers());
-        RaftProperties longTimeout = RatisSettings.client();
+        RaftProperties longTimeout = ClientSettings.properties();
         RaftClientConfigKeys.Rpc.setRequestTimeout(longTimeout, REQUEST_TIMEOUT);
         try (RaftClient client = client(leader.id(), group, longTimeout)) {
             client.admin().transferLeadership(Group.peerId(to), leader.id(), ELECTION_MILLIS);
@@ -212,7 +217,7 @@ final class GroupAdminClient {
     private RaftClient client(RaftPeerId first, RaftGroup group, RaftProperties properties) {
         return RaftClient.newBuilder()
                 .setProperties(properties)
-                .setParameters(RatisSettings.parameters(tls))
+                .setParameters(ClientSettings.parameters(tls))
                 .setRaftGroup(group)
                 .setLeaderId(first)
                 .setRetryPolicy(RetryPolicies.noRetry())

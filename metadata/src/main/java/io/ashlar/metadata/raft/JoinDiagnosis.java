@@ -3,6 +3,7 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

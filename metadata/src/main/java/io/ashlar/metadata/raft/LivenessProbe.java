@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.raft.client.TlsDiagnosis;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;

@@ -6,6 +6,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

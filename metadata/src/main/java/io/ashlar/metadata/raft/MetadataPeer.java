@@ -7,6 +7,17 @@ import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.metrics.Export;
 import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.raft.machine.CatalogStateMachine;
+import io.ashlar.metadata.raft.metrics.PeerMetrics;
+import io.ashlar.metadata.raft.protocol.ClientSettings;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.storage.Disk;
+import io.ashlar.metadata.raft.storage.KnownCommits;
+import io.ashlar.metadata.raft.storage.LogFiles;
+import io.ashlar.metadata.raft.transport.ElectionGuard;
+import io.ashlar.metadata.raft.transport.HeartbeatService;
+import io.ashlar.metadata.raft.transport.RollbackCheck;
+import io.ashlar.metadata.raft.transport.RolledBackPeers;
 import io.ashlar.metadata.store.LiveTables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +86,8 @@ public final class MetadataPeer implements AutoCloseable {
         PeerDirectory directory = PeerDirectory.open(config);
         LeaderDuties duties = new LeaderDuties(config, halt);
         CatalogStateMachine machine =
-                new CatalogStateMachine(config.directory(), duties, halt, disk);
+                new CatalogStateMachine(
+                        config.directory(), duties, halt::now, Unchanged::new, disk);
         try {
             if (!directory.wasEmpty()) {
                 new LogFiles(PeerDirectory.log(config.directory()), disk)
@@ -130,7 +142,7 @@ public final class MetadataPeer implements AutoCloseable {
             ElectionGuard guard)
             throws IOException {
         HeartbeatService service = new HeartbeatService(duties.streams());
-        Parameters parameters = RatisSettings.parameters(config.tls());
+        Parameters parameters = ClientSettings.parameters(config.tls());
         RollbackCheck check =
                 new RollbackCheck(
                         duties.lease(), () -> machine.tables().read(view -> view.cluster().id()));
@@ -164,7 +176,7 @@ public final class MetadataPeer implements AutoCloseable {
 
     /** Shows how this peer is and, while it leads, how the cluster is, until that is closed. */
     public Export showIn(Metrics metrics) {
-        return new PeerMetrics(metrics, config, server, this::leads);
+        return new PeerMetrics(metrics, config.id(), config.directory(), server, this::leads);
     }
 
     /** Where it listens. */

@@ -4,6 +4,8 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.Reason;
 import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.storage.KnownCommits;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

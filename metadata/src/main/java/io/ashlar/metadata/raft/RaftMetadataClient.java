@@ -16,7 +16,17 @@ import io.ashlar.metadata.codec.BatchCodec;
 import io.ashlar.metadata.codec.QueryCodec;
 import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.model.Holder;
-import io.ashlar.metadata.raft.RequestGate.Kind;
+import io.ashlar.metadata.raft.client.CallDeadline;
+import io.ashlar.metadata.raft.client.FailoverClientRpc;
+import io.ashlar.metadata.raft.client.HeartbeatSender;
+import io.ashlar.metadata.raft.client.RequestBatcher;
+import io.ashlar.metadata.raft.client.RequestGate;
+import io.ashlar.metadata.raft.client.RequestGate.Kind;
+import io.ashlar.metadata.raft.client.SeenLogMarks;
+import io.ashlar.metadata.raft.client.TlsDiagnosis;
+import io.ashlar.metadata.raft.protocol.ByteStreams;
+import io.ashlar.metadata.raft.protocol.ClientSettings;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -95,7 +105,7 @@ public final class RaftMetadataClient implements MetadataClient {
         this.rpc =
                 new FailoverClientRpc(
                         id,
-                        RatisSettings.client(),
+                        ClientSettings.properties(),
                         tls,
                         () -> requests.ifPresent(Meter::mark),
                         seen);
@@ -105,7 +115,7 @@ public final class RaftMetadataClient implements MetadataClient {
                 RaftClient.newBuilder()
                         .setClientId(id)
                         .setClientRpc(rpc)
-                        .setProperties(RatisSettings.client())
+                        .setProperties(ClientSettings.properties())
                         .setRaftGroup(Group.of(peers))
                         .setRetryPolicy(gate)
                         .build();

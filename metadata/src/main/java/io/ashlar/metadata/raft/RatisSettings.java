@@ -1,16 +1,12 @@
 package io.ashlar.metadata.raft;
 
-import io.ashlar.common.config.TlsFiles;
-import java.time.Duration;
+import io.ashlar.metadata.raft.storage.CheckpointStorage;
+import io.ashlar.metadata.raft.storage.LogFile;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.client.RaftClientConfigKeys;
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
@@ -20,9 +16,6 @@ final class RatisSettings {
 
     /** Bounds one log entry; the largest event is a volume of 4,096 extents. */
     static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("4MB");
-
-    /** How long a client waits for the reply to one attempt. */
-    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
     private RatisSettings() {}
 
@@ -99,24 +92,6 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, millis(80));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("64KB"));
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10,100ms,100000");
-    }
-
-    static RaftProperties client() {
-        RaftProperties p = new RaftProperties();
-        // A stopped leader costs one of these; with the default of 3 s a fail-over takes 9.5 s.
-        RaftClientConfigKeys.Rpc.setRequestTimeout(p, millis((int) REQUEST_TIMEOUT.toMillis()));
-        return p;
-    }
-
-    /** Mutual TLS between peers, and between them and their clients. */
-    static Parameters parameters(Optional<TlsFiles> tls) {
-        Parameters parameters = new Parameters();
-        tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(parameters, tls(files)));
-        return parameters;
-    }
-
-    static GrpcTlsConfig tls(TlsFiles files) {
-        return new GrpcTlsConfig(files.keyManager(), files.trustManager(), true);
     }
 
     private static TimeDuration millis(int count) {

@@ -1,6 +1,7 @@
 package io.ashlar.metadata.raft;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

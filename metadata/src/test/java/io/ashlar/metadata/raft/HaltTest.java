@@ -14,6 +14,10 @@ import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.catalog.GroupState;
 import io.ashlar.metadata.codec.EventCodec;
 import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.raft.machine.CatalogStateMachine;
+import io.ashlar.metadata.raft.machine.Leadership;
+import io.ashlar.metadata.raft.storage.CheckpointStorage;
+import io.ashlar.metadata.raft.storage.Disk;
 import io.ashlar.metadata.store.Applied;
 import io.ashlar.metadata.table.TablesView;
 import java.io.IOException;
@@ -113,7 +117,8 @@ class HaltTest {
     @ValueSource(strings = {"ffffff", "", "ba3e00"})
     void anEntryThatIsNoEventOfThisVersionHalts(String hex, @TempDir Path directory) {
         CatalogStateMachine machine =
-                new CatalogStateMachine(directory, new Follower(), halt, Disk.REAL);
+                new CatalogStateMachine(
+                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
         TransactionContext transaction = entry(machine, HexFormat.of().parseHex(hex));
         assertThrows(StorageException.class, () -> machine.applyTransaction(transaction));
         assertEquals(1, halts.size());
@@ -123,7 +128,8 @@ class HaltTest {
     @Test
     void aLogThatCannotBeWrittenHalts(@TempDir Path directory) {
         CatalogStateMachine machine =
-                new CatalogStateMachine(directory, new Follower(), halt, Disk.REAL);
+                new CatalogStateMachine(
+                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
         machine.event().notifyLogFailed(new IOException("No space left on device"), null);
         assertEquals(List.of("the log cannot be written"), List.copyOf(halts));
     }
@@ -132,7 +138,8 @@ class HaltTest {
     void anEntryThatArrivesWhileASnapshotIsPublishedDoesNot(@TempDir Path directory)
             throws IOException {
         CatalogStateMachine machine =
-                new CatalogStateMachine(directory, new Follower(), halt, Disk.REAL);
+                new CatalogStateMachine(
+                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
         Files.createDirectories(machine.getStateMachineStorage().getTmpDir().toPath());
         machine.tables().rebuild(Optional.empty());
         machine.getLifeCycle().startAndTransition(() -> {});
@@ -146,7 +153,8 @@ class HaltTest {
     @Test
     void aSnapshotThatCannotBeMadeReturnsNoIndex(@TempDir Path directory) {
         CatalogStateMachine machine =
-                new CatalogStateMachine(directory, new Follower(), halt, Disk.REAL);
+                new CatalogStateMachine(
+                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
         assertThrows(IOException.class, machine::takeSnapshot);
     }
 
@@ -166,7 +174,8 @@ class HaltTest {
     @ValueSource(booleans = {true, false})
     void aCorruptTableFileHalts(boolean read, @TempDir Path directory) throws Exception {
         CatalogStateMachine machine =
-                new CatalogStateMachine(directory, new Follower(), halt, Disk.REAL);
+                new CatalogStateMachine(
+                        directory, new Follower(), halt::now, Unchanged::new, Disk.REAL);
         CheckpointStorage checkpoints = (CheckpointStorage) machine.getStateMachineStorage();
         checkpoints.open(directory);
         machine.tables().rebuild(Optional.empty());

@@ -3,6 +3,10 @@ package io.ashlar.metadata.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.storage.CheckpointStorage;
+import io.ashlar.metadata.raft.storage.Disk;
+import io.ashlar.metadata.raft.transport.DurableAppends;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.catalog.Cluster;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

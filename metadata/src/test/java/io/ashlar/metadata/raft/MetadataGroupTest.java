@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.client.TlsDiagnosis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.transport.GuardedLogAppender;
+import io.ashlar.metadata.raft.transport.ReadLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -13,6 +13,8 @@ import io.ashlar.metadata.codec.Reply;
 import io.ashlar.metadata.codec.ReplyCodec;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.metadata.raft.machine.CommandReply;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

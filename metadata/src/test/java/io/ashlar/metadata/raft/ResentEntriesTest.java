@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.transport.DurableAppends;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

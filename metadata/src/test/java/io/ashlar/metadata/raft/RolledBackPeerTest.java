@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.storage.KnownCommits;
+import io.ashlar.metadata.raft.transport.RolledBackPeers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.leader.SlowLeaderTransfer;
+import io.ashlar.metadata.raft.protocol.Group;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -10,6 +10,7 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.NewsKind;
+import io.ashlar.metadata.raft.storage.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

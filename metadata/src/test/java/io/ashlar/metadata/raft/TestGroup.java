@@ -3,6 +3,8 @@ package io.ashlar.metadata.raft;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.storage.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -29,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Three metadata peers in this process, on free ports. */
-final class TestGroup implements AutoCloseable {
+public final class TestGroup implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration START = Duration.ofMinutes(1);
@@ -197,7 +199,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     /** Waits for what other threads bring about: longer than they need on a busy machine. */
-    static void await(BooleanSupplier condition) {
+    public static void await(BooleanSupplier condition) {
         await(TIMEOUT, condition);
     }
 

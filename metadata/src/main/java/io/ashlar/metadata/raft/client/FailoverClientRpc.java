@@ -1,0 +1,129 @@
+package io.ashlar.metadata.raft.client;
+
+import io.ashlar.common.config.TlsFiles;
+import io.ashlar.metadata.raft.protocol.ClientSettings;
+import io.ashlar.metadata.raft.protocol.Group;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.client.RaftClientRpc;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.AlreadyClosedException;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+
+/**
+ * A client's way to the group, through any peer that it ever heard of. Ratis' client alone would
+ * give up at a peer that is no member yet, and forget all peers but those of the group as it was
+ * last told: if that was a group of one for a while, it would never find the others.
+ */
+public final class FailoverClientRpc implements RaftClientRpc {
+
+    private final RaftClientRpc delegate;
+    private final Map<RaftPeerId, RaftPeer> knownPeers = new ConcurrentHashMap<>();
+    private final Runnable beforeSend;
+    private final Optional<SeenLogMarks> seen;
+    private volatile boolean closed;
+
+    /** Calls {@code sending} before each attempt. */
+    public FailoverClientRpc(
+            ClientId client,
+            RaftProperties properties,
+            Optional<TlsFiles> tls,
+            Runnable beforeSend,
+            Optional<SeenLogMarks> seen) {
+        this.seen = seen;
+        this.beforeSend = beforeSend;
+        this.delegate =
+                new GrpcFactory(ClientSettings.parameters(tls))
+                        .newRaftClientRpc(client, properties);
+    }
+
+    @Override
+    public RaftClientReply sendRequest(RaftClientRequest request) throws IOException {
+        if (closed) { // Ratis would log a stack trace for each caller
+            throw new AlreadyClosedException("the client is closed");
+        }
+        beforeSend.run();
+        try {
+            RaftClientReply reply =
+                    seen.isPresent() ? send(request, seen.get()) : delegate.sendRequest(request);
+            Optional<NotLeaderException> elsewhere =
+                    Optional.ofNullable(reply).map(RaftClientReply::getNotLeaderException);
+            return elsewhere.isPresent() ? withAllKnownPeers(request, elsewhere.get()) : reply;
+        } catch (GroupMismatchException e) {
+            throw new IOException(request.getServerId() + " is not in the group yet", e);
+        }
+    }
+
+    private RaftClientReply send(RaftClientRequest request, SeenLogMarks tables)
+            throws IOException {
+        RaftClientReply reply =
+                delegate.sendRequest(
+                        RaftClientRequest.newBuilder()
+                                .setClientId(request.getClientId())
+                                .setServerId(request.getServerId())
+                                .setGroupId(request.getRaftGroupId())
+                                .setCallId(request.getCallId())
+                                .setRepliedCallIds(request.getRepliedCallIds())
+                                .setType(request.getType())
+                                .setMessage(
+                                        Message.valueOf(
+                                                tables.attachTo(request.getMessage().getContent())))
+                                .build());
+        if (reply != null && reply.isSuccess()) {
+            tables.accept(reply.getMessage().getContent());
+        }
+        return reply;
+    }
+
+    private RaftClientReply withAllKnownPeers(
+            RaftClientRequest request, NotLeaderException redirect) {
+        addRaftPeers(redirect.getPeers());
+        return RaftClientReply.newBuilder()
+                .setRequest(request)
+                .setException(
+                        new NotLeaderException(
+                                RaftGroupMemberId.valueOf(request.getServerId(), Group.ID),
+                                redirect.getSuggestedLeader(),
+                                List.copyOf(knownPeers.values())))
+                .build();
+    }
+
+    public Optional<String> address(RaftPeerId peer) {
+        return Optional.ofNullable(knownPeers.get(peer)).map(RaftPeer::getAddress);
+    }
+
+    @Override
+    public void addRaftPeers(Collection<RaftPeer> peers) {
+        peers.forEach(peer -> knownPeers.put(peer.getId(), peer));
+        delegate.addRaftPeers(peers);
+    }
+
+    @Override
+    public boolean handleException(RaftPeerId server, Throwable failure, boolean reconnect) {
+        return delegate.handleException(server, failure, reconnect);
+    }
+
+    @Override
+    public boolean shouldReconnect(Throwable failure) {
+        return delegate.shouldReconnect(failure);
+    }
+
+    @Override
+    public void close() throws IOException {
+        closed = true;
+        delegate.close();
+    }
+}

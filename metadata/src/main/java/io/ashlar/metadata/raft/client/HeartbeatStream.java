@@ -1,0 +1,75 @@
+package io.ashlar.metadata.raft.client;
+
+import io.ashlar.metadata.model.Holder;
+import io.ashlar.metadata.raft.protocol.ByteStreams;
+import io.ashlar.metadata.raft.protocol.StreamHeaders;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+
+/** A gRPC stream to one peer that stays open, for one question at a time. */
+final class HeartbeatStream implements AutoCloseable {
+    private final ManagedChannel channel;
+    private final ClientCall<ByteString, ByteString> call;
+
+    /** An empty one is the stream's end. */
+    private final BlockingQueue<Optional<ByteString>> answers = new LinkedBlockingQueue<>();
+
+    /**
+     * Begins to connect.
+     *
+     * @param process whose heartbeats it is for
+     */
+    HeartbeatStream(String peer, Optional<SslContext> tls, Holder process) {
+
+        channel = ByteStreams.channel(peer, tls).build();
+        call = channel.newCall(ByteStreams.READ, CallOptions.DEFAULT);
+        call.start(new Listener(), StreamHeaders.of(process));
+        call.request(1);
+    }
+
+    /** Empty if no answer came in time: the stream is of no more use then. */
+    Optional<ByteString> ask(ByteString request, Duration timeout) throws InterruptedException {
+        if (!answers.isEmpty()) {
+            return Optional.empty();
+        }
+        call.sendMessage(request);
+        return Objects.requireNonNullElse(
+                answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS), Optional.empty());
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+
+    private final class Listener extends ClientCall.Listener<ByteString> {
+
+        @Override
+        public void onMessage(ByteString message) {
+            if (message.isEmpty()) { // a wake-up from a leader with an idle mode; no reply is empty
+                call.request(1);
+                return;
+            }
+            if (answers.isEmpty()) {
+                call.request(1);
+            }
+            answers.add(Optional.of(message));
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            answers.add(Optional.empty());
+        }
+    }
+}

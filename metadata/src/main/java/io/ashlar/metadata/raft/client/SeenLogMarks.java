@@ -1,0 +1,182 @@
+package io.ashlar.metadata.raft.client;
+
+import static java.util.stream.Collectors.joining;
+
+import io.ashlar.common.error.ErrorCode;
+import io.ashlar.common.error.Reason;
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.file.DurableFile;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.codec.LogMark;
+import io.ashlar.metadata.codec.MarkCodec;
+import io.ashlar.metadata.codec.MarkCodec.Trailer;
+import io.ashlar.metadata.raft.protocol.Generation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How far a server has seen the metadata tables come: the newest committed entry that a reply told
+ * of, for each cluster that it has reached. Every request carries that to the leader's {@link
+ * RollbackCheck}. It is saved within a second, and when the server stops. Thread-safe.
+ */
+public final class SeenLogMarks implements AutoCloseable {
+
+    /** In the server's directory. Each line has a cluster id, term, index and checksum. */
+    static final String FILE = "metadata-seen";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SeenLogMarks.class);
+    private static final long SAVE_DELAY_MILLIS = 1000;
+    private static final Pattern LINE =
+            Pattern.compile(
+                    "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) (\\d{1,18}) (\\d{1,18}) (\\p{XDigit}{8})");
+    private static final Comparator<LogMark> ORDER =
+            Comparator.comparingLong((LogMark mark) -> Generation.of(mark.term()))
+                    .thenComparingLong(LogMark::index);
+
+    private final Path file;
+    private final Map<ClusterId, LogMark> marks = new TreeMap<>();
+    private boolean unsaved;
+    private boolean refused;
+
+    /** Guards the file and the two fields below; requests do not wait for the disk. */
+    private final Object saving = new Object();
+
+    private int failedSaves;
+    private boolean closed;
+
+    /**
+     * Reads what the server had seen; an earlier version has left no file.
+     *
+     * @throws StorageException {@code IO} if the file cannot be read
+     */
+    public SeenLogMarks(Path directory) {
+        this.file = directory.resolve(FILE);
+        try {
+            if (Files.exists(file)) {
+                Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::load);
+            }
+        } catch (IOException e) {
+            throw new StorageException(
+                    ErrorCode.IO, "cannot read " + file + ": " + Reason.of(e), e);
+        }
+    }
+
+    private void load(String line) {
+        Matcher fields = LINE.matcher(line);
+        if (!fields.matches()) {
+            LOG.warn("{} has a damaged line, which is ignored", file);
+            return;
+        }
+        LogMark mark =
+                new LogMark(
+                        ClusterId.parse(fields.group(1)),
+                        Long.parseLong(fields.group(2)),
+                        Long.parseLong(fields.group(3)),
+                        Integer.parseUnsignedInt(fields.group(4), 16));
+        marks.put(mark.cluster(), mark);
+    }
+
+    /** The request with its trailer. */
+    synchronized ByteString attachTo(ByteString request) {
+        Trailer trailer = new Trailer(List.copyOf(marks.values()), Optional.empty());
+        return request.concat(ByteString.copyFrom(MarkCodec.toBytes(trailer)));
+    }
+
+    /**
+     * Reads a reply's trailer; a leader of an earlier version sends none.
+     *
+     * @throws StorageException {@code UNAVAILABLE} if the tables are older than those seen: the
+     *     server goes on as it does without a metadata group
+     */
+    void accept(ByteString reply) {
+        MarkCodec.fromBytes(reply.asReadOnlyByteBuffer()).ifPresent(this::accept);
+    }
+
+    private synchronized void accept(Trailer trailer) {
+        if (trailer.refusal().isPresent()) {
+            if (!refused) {
+                LOG.error("{}", trailer.refusal().get());
+            }
+            refused = true;
+            throw new StorageException(ErrorCode.UNAVAILABLE, trailer.refusal().get());
+        }
+        for (LogMark mark : trailer.marks()) {
+            refused = false;
+            LogMark known = marks.get(mark.cluster());
+            if (known == null || ORDER.compare(mark, known) > 0) {
+                marks.put(mark.cluster(), mark);
+                saveSoon();
+            }
+        }
+    }
+
+    private synchronized void saveSoon() {
+        if (!unsaved) {
+            unsaved = true;
+            CompletableFuture.delayedExecutor(
+                            SAVE_DELAY_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                    .execute(this::save);
+        }
+    }
+
+    private void save() {
+        synchronized (saving) {
+            Optional<String> text = closed ? Optional.empty() : takeUnsaved();
+            try {
+                if (text.isPresent()) {
+                    DurableFile.replace(file, text.get());
+                    failedSaves = 0;
+                }
+            } catch (IOException e) {
+                // Not at the first: a new server has yet to make its directory.
+                if (++failedSaves == 2) {
+                    LOG.warn("cannot write {}, and tries again: {}", file, Reason.of(e));
+                }
+                saveSoon();
+            }
+        }
+    }
+
+    private synchronized Optional<String> takeUnsaved() {
+        if (!unsaved) {
+            return Optional.empty();
+        }
+        unsaved = false;
+        return Optional.of(marks.values().stream().map(SeenLogMarks::line).collect(joining()));
+    }
+
+    private static String line(LogMark mark) {
+        return mark.cluster()
+                + " "
+                + mark.term()
+                + " "
+                + mark.index()
+                + " "
+                + HexFormat.of().toHexDigits(mark.checksum())
+                + "\n";
+    }
+
+    /** Saves a last time. */
+    @Override
+    public void close() {
+        synchronized (saving) {
+            save();
+            closed = true;
+        }
+    }
+}

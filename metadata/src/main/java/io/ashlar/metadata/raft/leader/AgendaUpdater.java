@@ -1,0 +1,89 @@
+package io.ashlar.metadata.raft.leader;
+
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.api.Notice;
+import io.ashlar.metadata.catalog.Agenda;
+import io.ashlar.metadata.catalog.Observed;
+import io.ashlar.metadata.store.LiveTables;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a leader's {@link Agenda} up to date. With much that is unsettled a pass takes long, so it
+ * runs beside the sessions, and rests in between. Thread-safe.
+ */
+public final class AgendaUpdater implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(AgendaUpdater.class);
+    private static final int PAUSE_FACTOR = 4;
+
+    /** A pass may have been long because the process was frozen, and servers wait for the next. */
+    private static final long MAX_PAUSE_NANOS = 2_000_000_000L;
+
+    private final ExecutorService worker;
+    private volatile Optional<Agenda> agenda = Optional.empty();
+
+    /** Of the agenda, or of the pass under way; empty if there is to be another. */
+    private Optional<Agenda.Basis> basis = Optional.empty();
+
+    private boolean working;
+    private long pausedUntil = System.nanoTime();
+
+    public AgendaUpdater(String peer) {
+        worker =
+                Executors.newSingleThreadExecutor(
+                        Thread.ofPlatform().name(peer + "-agenda").daemon().factory());
+    }
+
+    /** Nothing is known: servers ask for everything until the next pass has ended. */
+    public synchronized void restart() {
+        agenda = Optional.empty();
+        basis = Optional.empty();
+    }
+
+    /** Begins a pass if anything has changed. */
+    public synchronized void poll(LiveTables tables, long appliedIndex, Observed observed) {
+        if (working || System.nanoTime() - pausedUntil < 0 || worker.isShutdown()) {
+            return;
+        }
+        Optional<Agenda.Basis> now = Optional.of(Agenda.Basis.of(appliedIndex, observed));
+        if (!now.equals(basis)) {
+            worker.execute(() -> pass(tables, appliedIndex, observed));
+            basis = now;
+            working = true;
+        }
+    }
+
+    private void pass(LiveTables tables, long appliedIndex, Observed observed) {
+        long began = System.nanoTime();
+        try {
+            publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda)));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            LOG.debug("no agenda: servers ask, and hear why", e);
+            restart();
+        } finally {
+            endPass(System.nanoTime() - began);
+        }
+    }
+
+    /** Not that of an earlier leadership. */
+    private synchronized void publish(Agenda found) {
+        agenda = basis.map(_ -> found);
+    }
+
+    private synchronized void endPass(long worked) {
+        working = false;
+        pausedUntil = System.nanoTime() + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * worked);
+    }
+
+    public Optional<Notice> notice(ServerId server) {
+        return agenda.map(known -> known.notice(server));
+    }
+
+    @Override
+    public synchronized void close() {
+        worker.shutdownNow();
+    }
+}

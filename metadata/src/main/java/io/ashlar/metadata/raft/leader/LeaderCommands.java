@@ -1,0 +1,59 @@
+package io.ashlar.metadata.raft.leader;
+
+import io.ashlar.metadata.api.Command;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Proposes what a leader finds due. Each look finds it again until it is applied, and a thousand
+ * sessions may end or return at once. So nothing is repeated while it is under way, and many
+ * changes of sessions share entries. For one thread.
+ */
+public final class LeaderCommands {
+    /** So many changes of sessions go alone: until all peers know batches, an entry takes one. */
+    static final int MAX_SESSION_CALLS = 16;
+
+    /** Ratis may drop a request and not say so. */
+    private static final long TIMEOUT_SECONDS = 2;
+
+    private final Function<List<Command>, CompletableFuture<?>> call;
+    private final Map<Command, Call> inFlight = new HashMap<>();
+
+    private record Call(CompletableFuture<?> end, long since) {
+        boolean isFinished(long now) {
+            return end.isDone() || now - since > TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
+        }
+    }
+
+    public LeaderCommands(Function<List<Command>, CompletableFuture<?>> call) {
+        this.call = call;
+    }
+
+    /** Time in nanoseconds of any monotonic clock. */
+    public void propose(List<Command> due, long now) {
+        inFlight.values().removeIf(sent -> sent.isFinished(now));
+        List<Command> fresh =
+                due.stream().filter(command -> !inFlight.containsKey(command)).toList();
+        List<Command> sessions = fresh.stream().filter(LeaderCommands::ofSession).toList();
+        int each = Math.ceilDiv(sessions.size(), MAX_SESSION_CALLS);
+        for (int from = 0; from < sessions.size(); from += each) {
+            send(sessions.subList(from, Math.min(sessions.size(), from + each)), now);
+        }
+        fresh.stream()
+                .filter(command -> !ofSession(command))
+                .forEach(command -> send(List.of(command), now));
+    }
+
+    private static boolean ofSession(Command command) {
+        return command instanceof Command.ExpireServer || command instanceof Command.ReturnServer;
+    }
+
+    private void send(List<Command> commands, long now) {
+        Call sent = new Call(call.apply(commands), now);
+        commands.forEach(command -> inFlight.put(command, sent));
+    }
+}

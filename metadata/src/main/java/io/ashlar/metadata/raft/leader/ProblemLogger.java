@@ -1,0 +1,46 @@
+package io.ashlar.metadata.raft.leader;
+
+import io.ashlar.metadata.model.Problem;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Says once in the log what is wrong with a server, and once that it is over. For one thread. */
+public final class ProblemLogger {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProblemLogger.class);
+
+    private record Key(String kind, String subject) {}
+
+    private final Set<Key> open = new LinkedHashSet<>();
+
+    /** What is wrong now. */
+    public void update(List<Problem> problems) {
+        Set<Key> now = new LinkedHashSet<>();
+        for (Problem problem : problems) {
+            Key key = new Key(problem.kind(), problem.subject());
+            now.add(key);
+            if (open.add(key)) {
+                LOG.warn("{}", problem.message());
+            }
+        }
+        for (Key key : List.copyOf(open)) {
+            if (!now.contains(key)) {
+                open.remove(key);
+                LOG.info("{}", resolved(key));
+            }
+        }
+    }
+
+    private static String resolved(Key key) {
+        return switch (key.kind()) {
+            case Problem.BACKUP ->
+                    "the scheduled backup of volume '%s' has no problem any more"
+                            .formatted(key.subject());
+            case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
+            default -> "server '%s' is no longer %s".formatted(key.subject(), key.kind());
+        };
+    }
+}

@@ -1,0 +1,401 @@
+package io.ashlar.metadata.raft.machine;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.metadata.api.Answer;
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.catalog.Chronicle;
+import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.Indexes;
+import io.ashlar.metadata.catalog.Outcome;
+import io.ashlar.metadata.catalog.Plan;
+import io.ashlar.metadata.catalog.Planner;
+import io.ashlar.metadata.catalog.Reader;
+import io.ashlar.metadata.codec.Ask;
+import io.ashlar.metadata.codec.BatchCodec;
+import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.codec.ReplyCodec;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.raft.storage.CheckpointStorage;
+import io.ashlar.metadata.raft.storage.Disk;
+import io.ashlar.metadata.store.Applied;
+import io.ashlar.metadata.store.LiveTables;
+import io.ashlar.metadata.table.TablesView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The catalog behind a log. The leader plans a command when it arrives ({@link #startTransaction});
+ * the log carries the event; every peer applies it ({@link #applyTransaction}, on Ratis' one
+ * updater thread, which also takes the snapshots). Reads come from any thread.
+ */
+public final class CatalogStateMachine extends BaseStateMachine {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CatalogStateMachine.class);
+
+    /** With so many in its replies, the rest of a batch of questions is left for the next call. */
+    private static final int ANSWER_BYTES = 128 << 10;
+
+    private final Proposals proposals = new Proposals();
+
+    private final CheckpointStorage checkpoints;
+    private final LiveTables tables;
+    private final Leadership leadership;
+    private final BiConsumer<String, Throwable> halt;
+    private final Supplier<IOException> unchanged;
+    private final ChangeMetrics changes = new ChangeMetrics();
+    private final LongPollQueries longPolls = new LongPollQueries(this::read);
+    private final ListQueries lists = new ListQueries();
+    private final TableCopies copies;
+    private final ReplayBound replay = new ReplayBound();
+
+    /**
+     * Creates a state machine whose tables are below the peer's directory.
+     *
+     * @param halt stops the peer, with a reason and a cause
+     * @param unchanged creates the exception that tells a client that its command changes nothing
+     */
+    public CatalogStateMachine(
+            Path directory,
+            Leadership leadership,
+            BiConsumer<String, Throwable> halt,
+            Supplier<IOException> unchanged,
+            Disk disk) {
+        this.checkpoints = new CheckpointStorage(disk);
+        this.tables =
+                new LiveTables(
+                        directory.resolve("tables"),
+                        e -> halt.accept("the tables are damaged: " + LiveTables.REMEDY, e));
+        this.copies = new TableCopies(tables);
+        this.leadership = leadership;
+        this.halt = halt;
+        this.unchanged = unchanged;
+    }
+
+    public LiveTables tables() {
+        return tables;
+    }
+
+    /** How long changes take that are proposed here. */
+    public ChangeMetrics changes() {
+        return changes;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+            throws IOException {
+        super.initialize(server, group, storage);
+        checkpoints.init(storage);
+        replay.start(server);
+        getLifeCycle().startAndTransition(this::load);
+    }
+
+    private void load() {
+        Optional<CheckpointStorage.Checkpoint> newest = checkpoints.newest();
+        Applied applied = tables.rebuild(newest.map(CheckpointStorage.Checkpoint::directory));
+        TermIndex entry =
+                newest.map(CheckpointStorage.Checkpoint::entry).orElse(TermIndex.INITIAL_VALUE);
+        if (newest.isPresent() && applied.index() != entry.getIndex()) {
+            throw new IllegalStateException(
+                    "checkpoint " + newest.get().directory() + " holds the log up to " + applied);
+        }
+        if (!tables.indexed().equals(applied)) {
+            tables.apply(
+                    applied,
+                    t -> {
+                        Indexes.rebuild(t);
+                        return applied;
+                    });
+        }
+        setLastAppliedTermIndex(entry);
+        replay.restart();
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return checkpoints;
+    }
+
+    /**
+     * Called when a snapshot has been received, just before it is published and the log that it
+     * replaces goes; must end in PAUSED. The tables stay open: the updater may be applying an entry
+     * now, and its next step is {@link #reinitialize}.
+     */
+    @Override
+    public void pause() {
+        try {
+            checkpoints.syncReceived();
+        } catch (IOException e) {
+            throw new UncheckedIOException("a snapshot that was received cannot be kept", e);
+        }
+        if (getLifeCycleState() != LifeCycle.State.PAUSED) { // as publishing the last one failed
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        checkpoints.published();
+        copies.close();
+        load();
+        getLifeCycle().transition(LifeCycle.State.STARTING);
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
+    }
+
+    @Override
+    public long takeSnapshot() throws IOException {
+        // Whatever fails here is thrown: a returned index lets Ratis purge the log up to it.
+        TermIndex entry = getLastAppliedTermIndex();
+        long began = System.nanoTime();
+        Path next = checkpoints.begin(entry);
+        try {
+            tables.checkpoint(new Applied(entry.getTerm(), entry.getIndex()), next);
+        } catch (StorageException e) {
+            throw new IOException(e);
+        }
+        checkpoints.complete(entry, next);
+        LOG.info(
+                "snapshot of the tables at entry {} took {} ms",
+                entry.getIndex(),
+                Duration.ofNanos(System.nanoTime() - began).toMillis());
+        replay.restart();
+        Thread.ofPlatform().name("verifier").daemon().start(this::verify);
+        return entry.getIndex();
+    }
+
+    /**
+     * The next start, and new peers, get the files of the snapshot. Beside the updater, for all of
+     * them are read; if one is damaged, the peer halts, and another one leads and sends its own.
+     */
+    private void verify() {
+        try {
+            tables.verify();
+        } catch (StorageException e) {
+            LOG.debug("closed, or damaged and told", e);
+        }
+    }
+
+    @Override
+    public TransactionContext startTransaction(RaftClientRequest request) {
+        TransactionContext.Builder transaction =
+                TransactionContext.newBuilder().setStateMachine(this).setClientRequest(request);
+        return plan(request)
+                .filter(entry -> !entry.events().isEmpty())
+                .map(entry ->
+                        transaction
+                                .setLogData(
+                                        UnsafeByteOperations.unsafeWrap(
+                                                BatchCodec.ofEvents(entry.events())))
+                                .setStateMachineContext(entry)
+                                .build())
+                // Nothing for the log. The answer may come from tables of a leader that is none
+                // any more, so the client asks for it again as a linearizable read.
+                .orElseGet(() -> transaction.build().setException(unchanged.get()));
+    }
+
+    private Optional<PlannedEntry> plan(RaftClientRequest request) {
+        try {
+            List<Command> commands =
+                    BatchCodec.commands(request.getMessage().getContent().asReadOnlyByteBuffer());
+            GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
+            return Optional.of(
+                    tables.read(view ->
+                            PlannedEntry.of(
+                                    view,
+                                    group,
+                                    proposals,
+                                    commands,
+                                    System.currentTimeMillis(),
+                                    System.nanoTime())));
+        } catch (StorageException e) {
+            LOG.debug("not planned; the client hears why when it asks", e);
+            return Optional.empty();
+        }
+    }
+
+    private static String message(Throwable e) {
+        return Optional.ofNullable(e.getMessage()).orElseGet(e::toString);
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        Applied applied = new Applied(entry.getTerm(), entry.getIndex());
+        try {
+            List<Stamped> events =
+                    BatchCodec.events(
+                            entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            List<Outcome> outcomes = tables.apply(applied, t -> Chronicle.apply(t, events));
+            updateLastAppliedTermIndex(applied.term(), applied.index());
+            longPolls.recheck();
+            replay.applied(events.size());
+            return CompletableFuture.completedFuture(replyTo(transaction, outcomes));
+        } catch (RuntimeException e) {
+            // Ratis would log it and go on without this entry.
+            halt.accept("log entry " + applied + " cannot be applied", e);
+            throw e;
+        }
+    }
+
+    private Message replyTo(TransactionContext transaction, List<Outcome> outcomes) {
+        List<Reply> replies = outcomes.stream().map(CatalogStateMachine::replyOf).toList();
+        if (!(transaction.getStateMachineContext() instanceof PlannedEntry own)) {
+            return CommandReply.of(
+                    replies.size() == 1 ? replies.getFirst() : new Reply.Stale(), false);
+        }
+        own.plans().stream().flatMap(Optional::stream).forEach(this::ended);
+        return own.asked() == 1
+                ? CommandReply.of(replies.getFirst(), true)
+                : CommandReply.of(own.replies(replies));
+    }
+
+    private void ended(Proposals.Proposal proposal) {
+        changes.took(proposal.event(), System.nanoTime() - proposal.since());
+        proposals.ended(proposal);
+    }
+
+    private static Reply replyOf(Outcome outcome) {
+        return switch (outcome) {
+            case Outcome.Applied(Answer answer) -> new Reply.Answered(answer);
+            case Outcome.Stale _ -> new Reply.Stale();
+        };
+    }
+
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        return leadership.confirm().thenCompose(leads -> query(request, leads));
+    }
+
+    private CompletableFuture<Message> query(Message request, boolean leads) {
+        Reply reply;
+        try {
+            List<Ask> asks = BatchCodec.asks(request.getContent().asReadOnlyByteBuffer());
+            if (asks.size() > 1 && leads) {
+                byte[] replies = BatchCodec.ofAnswers(asks, this::replyOrFailure, ANSWER_BYTES);
+                return CompletableFuture.completedFuture(
+                        Message.valueOf(UnsafeByteOperations.unsafeWrap(replies)));
+            }
+            Ask ask = asks.getFirst();
+            if (ask instanceof Ask.Of(Query.AwaitSnapshots query) && leads) {
+                return longPolls
+                        .await(query)
+                        .thenApply(answer -> message(new Reply.Answered(answer)));
+            }
+            if (ask instanceof Ask.Of(Query.CopyTables query) && leads) {
+                return copies.part(query).thenApply(answer -> message(new Reply.Answered(answer)));
+            }
+            if (ask instanceof Ask.Of(Query query) && ListQueries.accepts(query) && leads) {
+                return lists.submit(() ->
+                        message(leadership.leads() ? replyOrFailure(ask) : new Reply.Elsewhere()));
+            }
+            reply = leads || ask instanceof Ask.Abilities ? reply(ask) : new Reply.Elsewhere();
+        } catch (StorageException e) {
+            reply = new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
+        }
+        return CompletableFuture.completedFuture(message(reply));
+    }
+
+    private Reply replyOrFailure(Ask ask) {
+        try {
+            return reply(ask);
+        } catch (StorageException e) {
+            return new Reply.Answered(new Answer.Rejected(e.code(), message(e)));
+        }
+    }
+
+    private Reply reply(Ask ask) {
+        return switch (ask) {
+            case Ask.Locate() -> new Reply.Answered(new Answer.Done());
+            case Ask.Abilities() -> new Reply.Answered(new Answer.Abilities(Event.LEVEL));
+            case Ask.Of(Query query) -> {
+                if (query instanceof Query.Heartbeat h) {
+                    leadership.heard(h);
+                } else if (query instanceof Query.RunnerHeartbeat h) {
+                    leadership.heard(h);
+                }
+                yield new Reply.Answered(read(query));
+            }
+            case Ask.Decide(Command command) -> {
+                GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
+                yield switch (tables.read(view -> Planner.plan(view, group, command))) {
+                    case Plan.Answered(Answer answer) -> new Reply.Answered(answer);
+                    case Plan.Proposed _ -> new Reply.Stale();
+                };
+            }
+        };
+    }
+
+    private Answer read(Query query) {
+        GroupState group = leadership.group(getLastAppliedTermIndex().getIndex());
+        return tables.read(view -> answer(view, group, query));
+    }
+
+    /** What servers are to do lives with the leader's other knowledge of them, not in tables. */
+    private Answer answer(TablesView view, GroupState group, Query query) {
+        Answer answer = Reader.answer(view, group, query);
+        if (answer instanceof Answer.Handover handover) {
+            leadership.wanted(handover);
+        }
+        if (answer instanceof Answer.Reconnect reconnect) {
+            leadership.wanted(reconnect);
+        }
+        return query instanceof Query.Heartbeat h && answer instanceof Answer.Heard heard
+                ? heard.with(
+                        leadership.handovers(view, h.server()),
+                        leadership.reconnects(),
+                        leadership.notice(h.server()))
+                : answer;
+    }
+
+    private static Message message(Reply reply) {
+        ByteString bytes = UnsafeByteOperations.unsafeWrap(ReplyCodec.toBytes(reply));
+        return Message.valueOf(bytes);
+    }
+
+    /**
+     * After a write that fails, for a full disk as for a broken one, Ratis never writes to its log
+     * again; yet a leader would go on to lead and refuse every change.
+     */
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        halt.accept("the log cannot be written", cause);
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        proposals.restart();
+        leadership.begin();
+    }
+
+    @Override
+    public void close() {
+        lists.close();
+        copies.close();
+        tables.close();
+    }
+}

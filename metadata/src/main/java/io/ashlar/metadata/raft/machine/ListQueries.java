@@ -1,0 +1,78 @@
+package io.ashlar.metadata.raft.machine;
+
+import io.ashlar.metadata.api.Query;
+import io.ashlar.metadata.raft.protocol.ClientSettings;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.exceptions.ReadException;
+
+/**
+ * Runs the queries that scan tables on a few threads of their own, so that leases and heartbeats
+ * never wait behind a list. Ratis would run any number at once, some on the thread that applies the
+ * log. A query that has waited longer than a client does is dropped. Thread-safe.
+ */
+final class ListQueries implements AutoCloseable {
+
+    static final int MAX_QUEUED = 256;
+
+    private final ThreadPoolExecutor executor;
+    private final LongSupplier clock;
+
+    /** With half of the processors, and four at most. */
+    ListQueries() {
+        this(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4), System::nanoTime);
+    }
+
+    ListQueries(int threads, LongSupplier clock) {
+        this.clock = clock;
+        this.executor =
+                new ThreadPoolExecutor(
+                        threads,
+                        threads,
+                        1,
+                        TimeUnit.MINUTES,
+                        new ArrayBlockingQueue<>(MAX_QUEUED),
+                        Thread.ofPlatform().daemon().name("lists-", 1).factory());
+        executor.allowCoreThreadTimeOut(true);
+    }
+
+    /** Whether the cost of a query grows with the cluster, and no client's I/O waits for it. */
+    static boolean accepts(Query query) {
+        return query instanceof Query.ListVolumes
+                || query instanceof Query.ListSnapshots
+                || query instanceof Query.ListSchedules
+                || query instanceof Query.ListJobs
+                || query instanceof Query.ListMirrors
+                || query instanceof Query.ReadNews
+                || (query instanceof Query.ListServers servers && servers.details())
+                || (query instanceof Query.ShowStatus status && !status.brief());
+    }
+
+    /** Fails with {@link ReadException}, which clients retry, if the query is dropped. */
+    <T> CompletableFuture<T> submit(Supplier<T> query) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        long deadline = clock.getAsLong() + ClientSettings.REQUEST_TIMEOUT.toNanos();
+        try {
+            executor.execute(() -> {
+                if (executor.isShutdown() || clock.getAsLong() - deadline > 0) {
+                    answer.completeExceptionally(new ReadException("the list waited too long"));
+                } else {
+                    var _ = answer.completeAsync(query, Runnable::run);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            answer.completeExceptionally(new ReadException(e));
+        }
+        return answer;
+    }
+
+    @Override
+    public void close() {
+        executor.shutdown();
+    }
+}

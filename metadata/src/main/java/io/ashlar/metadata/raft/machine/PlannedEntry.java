@@ -1,0 +1,85 @@
+package io.ashlar.metadata.raft.machine;
+
+import io.ashlar.metadata.api.Command;
+import io.ashlar.metadata.catalog.GroupState;
+import io.ashlar.metadata.catalog.Plan;
+import io.ashlar.metadata.catalog.Planner;
+import io.ashlar.metadata.codec.Reply;
+import io.ashlar.metadata.event.Event;
+import io.ashlar.metadata.event.Stamped;
+import io.ashlar.metadata.table.TablesView;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/**
+ * What a leader makes of the commands of one call. Each is planned as if it had come alone at the
+ * same moment: against the applied tables and what is proposed.
+ *
+ * @param asked how many commands the call has
+ * @param plans of its first commands; empty where one changes nothing. The caller sends the others
+ *     again
+ * @param events for the log, one for each proposal
+ */
+record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<Stamped> events) {
+
+    /** No command is added once the volumes have so many: bounds the entry and its replies. */
+    static final int MAX_EXTENTS = 256;
+
+    /**
+     * Plans as many commands as fit; one event at most until all peers can apply several.
+     *
+     * @param millis since 1970: the log has the time, for applying it must not read a clock
+     * @param nanos on the clock of the proposals
+     */
+    static PlannedEntry of(
+            TablesView tables,
+            GroupState group,
+            Proposals proposals,
+            List<Command> commands,
+            long millis,
+            long nanos) {
+        int written = tables.tally().level();
+        IntPredicate known = level -> written >= level || group.knows(level);
+        long at = known.test(Stamped.TIMED) ? millis : 0;
+        // An earlier version halts at a batch. Leases alone must not bar a peer's way back to it.
+        boolean mayBatch =
+                written >= Stamped.RENUMBERED
+                        || commands.stream().allMatch(Command.CreateVolume.class::isInstance);
+        int budget = mayBatch && known.test(Stamped.BATCHED) ? MAX_EXTENTS : 1;
+        List<Optional<Proposals.Proposal>> plans = new ArrayList<>();
+        List<Stamped> events = new ArrayList<>();
+        for (int i = 0; i < commands.size() && budget > 0; i++) {
+            switch (Planner.plan(
+                    tables, group.making(proposals.inFlightUsage()), commands.get(i))) {
+                case Plan.Proposed(Event event) -> {
+                    Proposals.Proposal proposal = proposals.begin(event, nanos);
+                    plans.add(Optional.of(proposal));
+                    events.add(
+                            Stamped.proposed(
+                                    event, at, proposal.late(), known.test(Stamped.RENUMBERED)));
+                    budget -= weight(tables, event);
+                }
+                case Plan.Answered _ -> plans.add(Optional.empty());
+            }
+        }
+        return new PlannedEntry(commands.size(), plans, events);
+    }
+
+    private static int weight(TablesView tables, Event event) {
+        if (event instanceof Event.LeaseGranted granted) {
+            return tables.volumes().get(granted.volume()).orElseThrow().extents().size();
+        }
+        return event instanceof Event.VolumeCreated created ? created.extents().size() : 1;
+    }
+
+    /** One for each plan, from those to the events. */
+    List<Reply> replies(List<Reply> toEvents) {
+        Iterator<Reply> next = toEvents.iterator();
+        List<Reply> replies = new ArrayList<>();
+        plans.forEach(plan -> replies.add(plan.isPresent() ? next.next() : new Reply.Unchanged()));
+        return replies;
+    }
+}

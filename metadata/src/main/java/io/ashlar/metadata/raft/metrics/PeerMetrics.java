@@ -1,0 +1,157 @@
+package io.ashlar.metadata.raft.metrics;
+
+import io.ashlar.common.metrics.Export;
+import io.ashlar.common.metrics.Instances;
+import io.ashlar.common.metrics.Metrics;
+import io.ashlar.metadata.raft.machine.CatalogStateMachine;
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.store.LiveTables;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shows how a metadata peer is, and while it leads, how the cluster is. A thread of its own looks
+ * every two seconds for a change: a scraper waits for no lock of the tables.
+ */
+public final class PeerMetrics implements Export {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Files change without the log, too: RocksDB compacts. */
+    private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** While this stays the same, so does all that is shown, but for file sizes and backup ages. */
+    private record State(
+            boolean leading,
+            boolean leaderKnown,
+            long term,
+            long written,
+            long committed,
+            long applied,
+            long snapshot) {}
+
+    private final Metrics metrics;
+    private final String peer;
+    private final Path peerDirectory;
+    private final RaftServer server;
+    private final BooleanSupplier leads;
+    private final Instances<GroupSample> peers;
+    private final Instances<ClusterSample> clusters;
+    private final Instances<ServerSample> servers;
+    private final Instances<BackupSample> backups;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private Optional<State> shown = Optional.empty();
+    private long shownAt;
+
+    public PeerMetrics(
+            Metrics metrics,
+            String peer,
+            Path peerDirectory,
+            RaftServer server,
+            BooleanSupplier leads) {
+        this.metrics = metrics;
+        this.peer = peer;
+        this.peerDirectory = peerDirectory;
+        this.server = server;
+        this.leads = leads;
+        this.peers = new Instances<>(metrics, "metadata", GroupSample.class);
+        this.clusters = new Instances<>(metrics, "cluster", ClusterSample.class);
+        this.servers = new Instances<>(metrics, "server", ServerSample.class);
+        this.backups = new Instances<>(metrics, "backup", BackupSample.class);
+        Thread.ofPlatform().daemon().name(peer + "-metrics").start(this::run);
+    }
+
+    private void run() {
+        try {
+            do {
+                poll();
+            } while (!closed.await(POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void poll() {
+        try {
+            RaftServer.Division division = server.getDivision(Group.ID);
+            State state = state(division);
+            long now = System.nanoTime();
+            if (!shown.equals(Optional.of(state)) || now - shownAt > MEASURE_NANOS) {
+                show(division, state);
+                shown = Optional.of(state);
+                shownAt = now;
+            }
+        } catch (IOException | RuntimeException e) {
+            // Before it is a member, while its log is opened, and while a snapshot replaces the
+            // tables.
+            LOG.debug("{}: nothing to show now", peer, e);
+        }
+    }
+
+    private State state(RaftServer.Division division) {
+        DivisionInfo info = division.getInfo();
+        RaftLog log = division.getRaftLog();
+        return new State(
+                leads.getAsBoolean(),
+                info.getLeaderId() != null,
+                info.getCurrentTerm(),
+                log.getNextIndex() - 1,
+                log.getLastCommittedIndex(),
+                info.getLastAppliedIndex(),
+                log.getSnapshotIndex());
+    }
+
+    private void show(RaftServer.Division division, State state) throws IOException {
+        peers.update(Map.of(peer, sample(division, state)));
+        if (division.getStateMachine() instanceof CatalogStateMachine machine) {
+            machine.changes().showIn(metrics);
+            LiveTables tables = machine.tables();
+            clusters.update(
+                    state.leading ? Map.of("cluster", tables.read(ClusterSample::of)) : Map.of());
+            servers.update(state.leading ? tables.read(ServerSample::of) : Map.of());
+            long now = System.currentTimeMillis();
+            backups.update(
+                    state.leading ? tables.read(view -> BackupSample.of(view, now)) : Map.of());
+        }
+    }
+
+    private GroupSample sample(RaftServer.Division division, State state) throws IOException {
+        return new GroupSample(
+                state.leading,
+                state.leaderKnown,
+                state.term,
+                division.getRaftConf().getAllPeers().size(),
+                state.written,
+                state.committed,
+                state.applied,
+                Math.max(0, state.committed - state.applied),
+                state.snapshot,
+                bytes(peerDirectory.resolve("tables")),
+                bytes(division.getRaftStorage().getStorageDir().getCurrentDir().toPath()));
+    }
+
+    private static long bytes(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.map(Path::toFile).filter(File::isFile).mapToLong(File::length).sum();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,24 @@
+package io.ashlar.metadata.raft.metrics;
+
+import io.ashlar.common.metrics.Meaning;
+import io.ashlar.metadata.model.ServerState;
+import io.ashlar.metadata.table.TablesView;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What the leader shows of a server. */
+record ServerSample(
+        @Meaning("Whether it has a session: else it is gone, frozen or cut off.") boolean alive,
+        @Meaning("Whether it is to give all its mirrors away.") boolean draining) {
+
+    static Map<String, ServerSample> of(TablesView tables) {
+        Map<String, ServerSample> all = new HashMap<>();
+        tables.servers()
+                .scan((id, row) ->
+                        all.put(
+                                id.name(),
+                                new ServerSample(
+                                        row.state() == ServerState.ALIVE, row.draining())));
+        return all;
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * The metrics that a metadata peer exports about itself and, while it is the leader, about the
+ * cluster. Each record is one sample. Its components determine the metric names, which are a stable
+ * interface. A background thread takes the samples, so a scrape never waits for the tables.
+ */
+@Internal
+@NullMarked
+package io.ashlar.metadata.raft.metrics;
+
+import io.ashlar.common.api.Internal;
+import org.jspecify.annotations.NullMarked;

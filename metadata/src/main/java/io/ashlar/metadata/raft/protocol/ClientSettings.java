@@ -1,0 +1,40 @@
+package io.ashlar.metadata.raft.protocol;
+
+import io.ashlar.common.config.TlsFiles;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.client.RaftClientConfigKeys;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.util.TimeDuration;
+
+/** The Ratis settings of a client, and the TLS settings that clients and peers share. */
+public final class ClientSettings {
+
+    /** How long a client waits for the reply to one attempt. */
+    public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
+
+    private ClientSettings() {}
+
+    public static RaftProperties properties() {
+        RaftProperties p = new RaftProperties();
+        // A frozen leader costs one timeout. With the default of 3 s, a failover takes 9.5 s.
+        RaftClientConfigKeys.Rpc.setRequestTimeout(
+                p, TimeDuration.valueOf(REQUEST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+        return p;
+    }
+
+    /** Configures mutual TLS between peers, and between peers and clients. */
+    public static Parameters parameters(Optional<TlsFiles> tls) {
+        Parameters parameters = new Parameters();
+        tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(parameters, tls(files)));
+        return parameters;
+    }
+
+    public static GrpcTlsConfig tls(TlsFiles files) {
+        return new GrpcTlsConfig(files.keyManager(), files.trustManager(), true);
+    }
+}

@@ -1,0 +1,63 @@
+package io.ashlar.metadata.raft.storage;
+
+import io.ashlar.common.file.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Replaces several files of a peer's directory, all or none: 1. the new files are written below
+ * {@code staging} and synced, 2. that is renamed to {@code staged}, 3. each file is moved to its
+ * place. Whoever locks the directory next finishes step 3.
+ */
+public final class StagedFiles {
+
+    private final Path directory;
+    private final Path staging;
+    private final Path staged;
+    private final Disk disk;
+
+    public StagedFiles(Path directory, Disk disk) {
+        this.directory = directory;
+        this.staging = directory.resolve("staging");
+        this.staged = directory.resolve("staged");
+        this.disk = disk;
+    }
+
+    /** Notes the new content of a file below the directory. */
+    public void put(Path file, byte[] content) throws IOException {
+        Path copy = staging.resolve(directory.relativize(file));
+        Files.createDirectories(copy.resolveSibling(""));
+        Files.write(copy, content);
+    }
+
+    /** Replaces the files that were put. */
+    public void commit() throws IOException {
+        disk.syncTree(staging);
+        Files.move(staging, staged, StandardCopyOption.ATOMIC_MOVE);
+        recover();
+    }
+
+    /** Finishes a replacement that was committed, and discards one that was not. */
+    public void recover() throws IOException {
+        FileTree.delete(staging);
+        if (Files.notExists(staged)) {
+            return;
+        }
+        disk.sync(directory);
+        List<Path> files;
+        try (Stream<Path> tree = Files.walk(staged)) {
+            files = tree.filter(path -> !Files.isDirectory(path)).toList();
+        }
+        for (Path file : files) {
+            Path target = directory.resolve(staged.relativize(file));
+            Files.move(file, target, StandardCopyOption.ATOMIC_MOVE);
+            disk.sync(target.resolveSibling(""));
+        }
+        FileTree.delete(staged);
+        disk.sync(directory);
+    }
+}

@@ -1,0 +1,92 @@
+package io.ashlar.metadata.raft.transport;
+
+import io.ashlar.metadata.raft.protocol.Group;
+import io.ashlar.metadata.raft.storage.ReceivedSnapshots;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.server.RaftServer;
+
+/**
+ * A peer as others see it: it says that it has an entry when the entry is on stable storage. Ratis
+ * waits for the entries that a request adds to the log. One that is sent again adds nothing, and
+ * would be answered while the first is still being written.
+ */
+public final class DurableAppends implements InvocationHandler {
+
+    private final RaftServer peer;
+    private final ReceivedSnapshots snapshots;
+    private CompletableFuture<Boolean> earlier = CompletableFuture.completedFuture(true);
+
+    private DurableAppends(RaftServer peer) {
+        this.peer = peer;
+        this.snapshots = new ReceivedSnapshots(peer);
+    }
+
+    public static RaftServer of(RaftServer peer) {
+        return (RaftServer)
+                Proxy.newProxyInstance(
+                        RaftServer.class.getClassLoader(),
+                        new Class<?>[] {RaftServer.class},
+                        new DurableAppends(peer));
+    }
+
+    @Override
+    public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        if (method.getName().equals("installSnapshot")
+                && arguments[0] instanceof InstallSnapshotRequestProto request) {
+            forget();
+            return snapshots.install(request);
+        }
+        try {
+            return method.getName().equals("appendEntriesAsync")
+                            && arguments[0] instanceof AppendEntriesRequestProto request
+                    ? answer(request).thenCompose(this::withTrueCommitIndex)
+                    : method.invoke(peer, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> answer(AppendEntriesRequestProto request)
+            throws Throwable {
+        return request.getEntriesCount() > 0 ? append(request) : peer.appendEntriesAsync(request);
+    }
+
+    /**
+     * Ratis commits only what is synced, but may report the leader's commit index. After a power
+     * cut the log would end before this peer's {@link KnownCommits known commit index}.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> withTrueCommitIndex(
+            AppendEntriesReplyProto reply) {
+        try {
+            long committed = peer.getDivision(Group.ID).getRaftLog().getLastCommittedIndex();
+            return CompletableFuture.completedFuture(
+                    reply.getFollowerCommit() > committed
+                            ? reply.toBuilder().setFollowerCommit(committed).build()
+                            : reply);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** A snapshot replaces the log, and what was to be written to it is answered by nobody. */
+    private synchronized void forget() {
+        earlier = CompletableFuture.completedFuture(true);
+    }
+
+    /** Answers after all that came before, whatever has become of them. */
+    private synchronized CompletableFuture<AppendEntriesReplyProto> append(
+            AppendEntriesRequestProto request) throws Throwable {
+        CompletableFuture<AppendEntriesReplyProto> own = peer.appendEntriesAsync(request);
+        CompletableFuture<AppendEntriesReplyProto> answer = earlier.thenCompose(_ -> own);
+        earlier = answer.handle((_, _) -> true);
+        return answer;
+    }
+}

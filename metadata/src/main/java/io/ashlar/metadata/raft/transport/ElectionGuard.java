@@ -1,0 +1,199 @@
+package io.ashlar.metadata.raft.transport;
+
+import io.ashlar.metadata.raft.protocol.Group;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.RaftServerRpc;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rules for elections that Ratis lacks. A vote leaves this peer only when the {@link ReadLease}
+ * that its last reply to a leader supports has ended, and {@link RolledBackPeers} take no part.
+ * Thread-safe.
+ */
+public final class ElectionGuard {
+
+    private static final String KEY = ElectionGuard.class.getName();
+
+    /** The lease, on clocks whose rates are within 1 % of true. */
+    private static final Duration VOTE_DELAY = ReadLease.LENGTH.multipliedBy(102).dividedBy(100);
+
+    private final ReadLease lease;
+    private final RolledBackPeers rolledBack;
+
+    /** The previous process may have replied to a leader just before this one started. */
+    private volatile long lastAppend = System.nanoTime();
+
+    private volatile boolean reached;
+    private volatile boolean checkedSelf;
+
+    public ElectionGuard(ReadLease lease, RolledBackPeers rolledBack) {
+        this.lease = lease;
+        this.rolledBack = rolledBack;
+    }
+
+    /** Ratis takes these to where its transport is made. */
+    public Parameters into(Parameters parameters) {
+        parameters.put(KEY, this, ElectionGuard.class);
+        return parameters;
+    }
+
+    public static Optional<ElectionGuard> in(@Nullable Parameters parameters) {
+        return Optional.ofNullable(parameters).map(all -> all.get(KEY, ElectionGuard.class));
+    }
+
+    public ReadLease lease() {
+        return lease;
+    }
+
+    public RolledBackPeers rolledBack() {
+        return rolledBack;
+    }
+
+    /** Whether a leader has reached this process, with entries, a heartbeat or a snapshot. */
+    public boolean isReached() {
+        return reached;
+    }
+
+    /** The transport, for Ratis to request votes through. */
+    public GrpcServices around(GrpcServices transport, RaftServer server) {
+        return (GrpcServices)
+                Proxy.newProxyInstance(
+                        GrpcServices.class.getClassLoader(),
+                        new Class<?>[] {GrpcServices.class},
+                        new Outgoing(transport, server, rolledBack));
+    }
+
+    /** The transport itself, whether it is guarded or not: Ratis' senders need its class. */
+    static RaftServerRpc unguarded(RaftServerRpc transport) {
+        return Proxy.isProxyClass(transport.getClass())
+                        && Proxy.getInvocationHandler(transport) instanceof Outgoing guarded
+                ? guarded.transport
+                : transport;
+    }
+
+    private record Outgoing(GrpcServices transport, RaftServer server, RolledBackPeers rolledBack)
+            implements InvocationHandler {
+        @Override
+        public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+            return method.getName().equals("requestVote")
+                    ? rolledBack.requestVote(
+                            server.getDivision(Group.ID),
+                            transport,
+                            (RequestVoteRequestProto) arguments[0])
+                    : pass(transport, method, arguments);
+        }
+    }
+
+    /** The server, for everything that passes requests to it. */
+    public RaftServer around(RaftServer server) {
+        return (RaftServer)
+                Proxy.newProxyInstance(
+                        RaftServer.class.getClassLoader(),
+                        new Class<?>[] {RaftServer.class},
+                        (_, method, arguments) -> incoming(server, method, arguments));
+    }
+
+    private Object incoming(RaftServer server, Method method, Object[] arguments) throws Throwable {
+        switch (method.getName()) {
+            case "requestVote" -> {
+                return vote(server, (RequestVoteRequestProto) arguments[0]);
+            }
+            case "appendEntries", "appendEntriesAsync" ->
+                    append(server, (AppendEntriesRequestProto) arguments[0]);
+            case "installSnapshot" -> reached = true;
+            case "transferLeadership", "transferLeadershipAsync" -> lease.suspend();
+            default -> {}
+        }
+        return pass(server, method, arguments);
+    }
+
+    private static Object pass(Object target, Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+
+    private void append(RaftServer server, AppendEntriesRequestProto request) throws IOException {
+        lastAppend = System.nanoTime();
+        reached = true;
+        if (!checkedSelf && server.getGroupIds().iterator().hasNext()) {
+            Division division = server.getDivision(Group.ID);
+            if (division.getInfo().getLifeCycleState().isRunning()) {
+                checkedSelf = true;
+                rolledBack.checkSelf(division, request);
+            }
+        }
+    }
+
+    /**
+     * Ratis protects a leader only in the pre-vote, and not after a restart. After an election
+     * timeout nothing is left to wait for.
+     */
+    private RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
+            throws IOException {
+        Division division = server.getDivision(Group.ID);
+        if (isCloneOfLeader(division, request) || rolledBack.isCandidate(division, request)) {
+            return rejection(division, request);
+        }
+        RequestVoteReplyProto reply = server.requestVote(request);
+        if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
+            // From the vote on, the former leader's requests are rejected.
+            try {
+                TimeUnit.NANOSECONDS.sleep(voteDelayLeftNanos());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("stopped before the vote was sent");
+            }
+        }
+        return reply;
+    }
+
+    /** Ratis grants a pre-vote to its own leader, which never asks while it leads. */
+    private boolean isCloneOfLeader(Division division, RequestVoteRequestProto request) {
+        RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        return request.getPreVote()
+                && candidate.equals(division.getInfo().getLeaderId())
+                && voteDelayLeftNanos() > 0;
+    }
+
+    private static RequestVoteReplyProto rejection(
+            Division division, RequestVoteRequestProto request) {
+        RaftRpcRequestProto call = request.getServerRequest();
+        RequestVoteReplyProto.Builder reply =
+                RequestVoteReplyProto.newBuilder()
+                        .setServerReply(
+                                RaftRpcReplyProto.newBuilder()
+                                        .setRequestorId(call.getRequestorId())
+                                        .setReplyId(call.getReplyId())
+                                        .setRaftGroupId(call.getRaftGroupId())
+                                        .setCallId(call.getCallId()))
+                        .setTerm(division.getInfo().getCurrentTerm());
+        Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
+                .ifPresent(last -> reply.setLastEntry(last.toProto()));
+        return reply.build();
+    }
+
+    private long voteDelayLeftNanos() {
+        return lastAppend + VOTE_DELAY.toNanos() - System.nanoTime();
+    }
+}

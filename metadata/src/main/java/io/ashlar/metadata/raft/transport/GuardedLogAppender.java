@@ -1,0 +1,131 @@
+package io.ashlar.metadata.raft.transport;
+
+import io.ashlar.common.error.Reason;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a leader's log and snapshots to one other peer. Of a peer that is to come into the group,
+ * Ratis says that it has caught up when all who send to new peers say so; a sender that has failed
+ * is not asked, and the peer would count with nothing on its disk. So this one stays in its place:
+ * it is found to make no progress, the change of the group fails, and the new peer asks again.
+ */
+public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Follower {
+
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedLogAppender.class);
+
+    private final ReadLease lease;
+    private final AtomicLong lostFrom = new AtomicLong(-1);
+    private final FollowerReplies replies = new FollowerReplies();
+
+    public GuardedLogAppender(
+            RaftServer.Division server,
+            LeaderState leader,
+            FollowerInfo follower,
+            ReadLease lease) {
+        super(
+                server,
+                new ObservedLeader(
+                        leader, (sender, reply) -> ((GuardedLogAppender) sender).received(reply)),
+                follower);
+        this.lease = lease;
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
+            long callId, boolean heartbeat) throws RaftLogIOException {
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        if (request != null) {
+            replies.sending(request, getFollower().getMatchIndex(), System.nanoTime());
+        }
+        return request;
+    }
+
+    private void received(AppendEntriesReplyProto reply) {
+        replies.received(reply);
+        lease.accepted();
+        if (replies.showsLoss(reply)) {
+            lostFrom.set(reply.getNextIndex());
+        }
+    }
+
+    /**
+     * Ratis never lowers a match index: it would count entries that the follower has lost, and send
+     * them again only with the next new one.
+     */
+    private void resendLostEntries() {
+        long next = lostFrom.getAndSet(-1);
+        FollowerInfo follower = getFollower();
+        if (next >= 0 && next <= follower.getMatchIndex()) {
+            LOG.warn(
+                    "the metadata peer at {} was rolled back (restored from a snapshot or copy?): it had acknowledged entry {}, and now lacks entry {}. It is brought up to date",
+                    follower.getPeer().getAddress(),
+                    follower.getMatchIndex(),
+                    next);
+            follower.setSnapshotIndex(0); // the only way to reset the match index
+            follower.setNextIndex(next);
+        }
+    }
+
+    @Override
+    public GrpcServicesImpl getServerRpc() {
+        return (GrpcServicesImpl)
+                ElectionGuard.unguarded(getServer().getRaftServer().getServerRpc());
+    }
+
+    @Override
+    public boolean acceptedSince(long term, long nanos) {
+        return replies.acceptedSince(term, nanos);
+    }
+
+    /** Ratis asks once before each wait, on the sender's thread. */
+    @Override
+    public long getWaitTimeMs() {
+        resendLostEntries();
+
+        return super.getWaitTimeMs();
+    }
+
+    @Override
+    public void run() throws IOException {
+        lease.register(getFollowerId(), this);
+        try {
+            super.run();
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException | RuntimeException | Error e) {
+            if (isMember()) {
+                throw e; // Ratis begins anew with another sender
+            }
+            LOG.warn(
+                    "{} cannot be brought up to date now, and is no member yet: {}",
+                    getFollower().getPeer().getAddress(),
+                    Reason.of(e));
+        }
+    }
+
+    private boolean isMember() {
+        return Optional.ofNullable(
+                        getServer()
+                                .getRaftConf()
+                                .getPeer(
+                                        getFollowerId(),
+                                        RaftPeerRole.FOLLOWER,
+                                        RaftPeerRole.LISTENER))
+                .isPresent();
+    }
+}

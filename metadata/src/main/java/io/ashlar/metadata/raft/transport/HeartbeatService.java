@@ -1,0 +1,42 @@
+package io.ashlar.metadata.raft.transport;
+
+import io.ashlar.metadata.raft.protocol.ByteStreams;
+import java.util.Optional;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+
+/** Offers {@link ByteStreams} on the port of Ratis, with its TLS. */
+public final class HeartbeatService {
+    private final ServerStreams streams;
+    private volatile Optional<RaftServer> server = Optional.empty();
+
+    public HeartbeatService(ServerStreams streams) {
+        this.streams = streams;
+    }
+
+    /** The same parameters, for a server that offers this beside the services of Ratis. */
+    public Parameters addTo(Parameters parameters) {
+        ServerServiceDefinition service =
+                ServerServiceDefinition.builder(ByteStreams.SERVICE)
+                        .addMethod(
+                                ByteStreams.READ,
+                                new HeartbeatStreamHandler(
+                                        streams, this::server, RollbackCheck.in(parameters)))
+                        .build();
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (builder, _) -> builder.addService(service).intercept(new AbandonedRequests()));
+        return parameters;
+    }
+
+    /** Before that server starts. */
+    public void setServer(RaftServer built) {
+        server = Optional.of(built);
+    }
+
+    private RaftServer server() {
+        return server.orElseThrow();
+    }
+}

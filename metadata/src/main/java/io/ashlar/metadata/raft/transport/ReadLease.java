@@ -1,0 +1,105 @@
+package io.ashlar.metadata.raft.transport;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+
+/**
+ * Confirms for each read that this peer still leads: a majority has accepted a request of its term
+ * that was sent at most {@link #LENGTH} before the read. {@link ElectionGuard} keeps such a
+ * majority from electing another leader in that time. Thread-safe.
+ *
+ * <p>Ratis' own check is not enough. It skips the check for a commit index that was confirmed once,
+ * lets a read share heartbeats that were sent before it, and counts rejections as answers.
+ */
+public final class ReadLease {
+
+    /** Nine tenths of the shortest election timeout. */
+    public static final Duration LENGTH = Duration.ofMillis(450);
+
+    /** A client has given up on this peer by then. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** Longer than any leadership transfer, including its request's timeout. */
+    private static final Duration SUSPENSION = Duration.ofSeconds(10);
+
+    /** The leader's side of replication to one follower. */
+    interface Follower {
+        /** Whether it accepted a request of this term that was sent at that time or later. */
+        boolean acceptedSince(long term, long nanos);
+
+        /** Sends it a heartbeat now. */
+        void triggerHeartbeat();
+    }
+
+    private record Waiter(BooleanSupplier confirmed, CompletableFuture<Boolean> result) {}
+
+    private final Map<RaftPeerId, Follower> followers = new ConcurrentHashMap<>();
+    private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+    private volatile long suspendedUntil = System.nanoTime();
+
+    /** Replaces the sender that served this follower before. */
+    void register(RaftPeerId id, Follower follower) {
+        followers.put(id, follower);
+    }
+
+    /** A follower is told to stand for election at once: reads need heartbeats of their own. */
+    void suspend() {
+        suspendedUntil = System.nanoTime() + SUSPENSION.toNanos();
+    }
+
+    /** Completes with whether the leader of this division may answer a read that arrived now. */
+    public CompletableFuture<Boolean> confirm(Division division) {
+        long now = System.nanoTime();
+        long since = now - suspendedUntil < 0 ? now : now - LENGTH.toNanos();
+        long term = division.getInfo().getCurrentTerm();
+        BooleanSupplier confirmed = () -> hasMajority(division, term, since);
+        if (confirmed.getAsBoolean()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        Waiter waiter = new Waiter(confirmed, new CompletableFuture<>());
+        waiters.add(waiter);
+        followers.values().forEach(Follower::triggerHeartbeat);
+        accepted(); // a reply may have come before the waiter was added
+        return waiter.result
+                .completeOnTimeout(false, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+                // The read must run neither on a replication thread nor on the timer's.
+                .whenCompleteAsync((_, _) -> waiters.remove(waiter), Thread::startVirtualThread);
+    }
+
+    /** A follower has accepted a request. */
+    void accepted() {
+        for (Waiter waiter : waiters) {
+            if (waiter.confirmed.getAsBoolean()) {
+                waiter.result.complete(true);
+            }
+        }
+    }
+
+    private boolean hasMajority(Division division, long term, long since) {
+        Predicate<RaftPeerId> accepted =
+                id -> {
+                    Follower follower = followers.get(id);
+                    return id.equals(division.getId())
+                            || (follower != null && follower.acceptedSince(term, since));
+                };
+        RaftConfiguration group = division.getRaftConf();
+        Collection<RaftPeer> previous = group.getPreviousPeers();
+        return isMajority(group.getCurrentPeers(), accepted)
+                && (previous.isEmpty() || isMajority(previous, accepted));
+    }
+
+    private static boolean isMajority(Collection<RaftPeer> peers, Predicate<RaftPeerId> accepted) {
+        return peers.stream().map(RaftPeer::getId).filter(accepted).count() > peers.size() / 2;
+    }
+}

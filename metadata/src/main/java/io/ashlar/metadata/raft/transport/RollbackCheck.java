@@ -1,0 +1,242 @@
+package io.ashlar.metadata.raft.transport;
+
+import io.ashlar.common.error.StorageException;
+import io.ashlar.common.id.ClusterId;
+import io.ashlar.metadata.codec.LogMark;
+import io.ashlar.metadata.codec.MarkCodec;
+import io.ashlar.metadata.codec.MarkCodec.Trailer;
+import io.ashlar.metadata.raft.protocol.Generation;
+import io.ashlar.metadata.raft.protocol.Group;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's end of {@link SeenLogMarks}. It refuses a server that has seen a committed entry
+ * which this log lacks, and tells every other server the newest one. Thread-safe.
+ */
+public final class RollbackCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
+    private static final String KEY = RollbackCheck.class.getName();
+
+    /** Configuration entries skipped in search of the newest event; each election adds one. */
+    private static final int SEARCH = 64;
+
+    private final ReadLease lease;
+    private final Supplier<Optional<ClusterId>> tables;
+    private volatile Optional<ClusterId> cluster = Optional.empty();
+    private volatile Optional<LogMark> newest = Optional.empty();
+    private volatile long warnedInTerm = -1;
+
+    /** Reads the cluster's id from {@code tables} when this peer leads. */
+    public RollbackCheck(ReadLease lease, Supplier<Optional<ClusterId>> tables) {
+        this.lease = lease;
+        this.tables = tables;
+    }
+
+    /** Ratis takes these to where its transport is made. */
+    public Parameters into(Parameters parameters) {
+        parameters.put(KEY, this, RollbackCheck.class);
+        return parameters;
+    }
+
+    public static Optional<RollbackCheck> in(@Nullable Parameters parameters) {
+        return Optional.ofNullable(parameters).map(all -> all.get(KEY, RollbackCheck.class));
+    }
+
+    /** The server, for the transport that passes clients' requests to it. */
+    public RaftServer around(RaftServer server) {
+        return (RaftServer)
+                Proxy.newProxyInstance(
+                        RaftServer.class.getClassLoader(),
+                        new Class<?>[] {RaftServer.class},
+                        (_, method, arguments) -> {
+                            if (method.getName().equals("submitClientRequestAsync")) {
+                                return submit(server, server, (RaftClientRequest) arguments[0]);
+                            }
+                            try {
+                                return method.invoke(server, arguments);
+                            } catch (InvocationTargetException e) {
+                                throw e.getCause();
+                            }
+                        });
+    }
+
+    /** Passes a request on to {@code next}, unless it is refused. */
+    CompletableFuture<RaftClientReply> submit(
+            RaftServer server, RaftClientAsynchronousProtocol next, RaftClientRequest request)
+            throws IOException {
+        Optional<Trailer> trailer = trailer(request);
+        if (trailer.isEmpty() || !server.getGroupIds().iterator().hasNext()) {
+            return next.submitClientRequestAsync(request);
+        }
+        Division division = server.getDivision(Group.ID);
+        List<LogMark> seen = trailer.get().marks();
+        if (missing(division, seen).isPresent()) {
+            return refuse(division, request, seen);
+        }
+        return next.submitClientRequestAsync(request)
+                .thenCompose(reply -> finish(division, request, seen, reply));
+    }
+
+    private static Optional<Trailer> trailer(RaftClientRequest request) {
+        try {
+            return Optional.ofNullable(request.getMessage())
+                    .flatMap(body -> MarkCodec.fromBytes(body.getContent().asReadOnlyByteBuffer()));
+        } catch (StorageException e) {
+            LOG.debug("the state machine rejects this request", e);
+            return Optional.empty();
+        }
+    }
+
+    /** Checks again: this peer may have become the leader after the request arrived. */
+    private CompletableFuture<RaftClientReply> finish(
+            Division division,
+            RaftClientRequest request,
+            List<LogMark> seen,
+            RaftClientReply reply) {
+        try {
+            if (!reply.isSuccess()) {
+                return CompletableFuture.completedFuture(reply);
+            }
+            if (missing(division, seen).isPresent()) {
+                return refuse(division, request, seen);
+            }
+            Trailer trailer = new Trailer(newest(division).stream().toList(), Optional.empty());
+            return CompletableFuture.completedFuture(
+                    RaftClientReply.newBuilder()
+                            .setRequest(request)
+                            .setSuccess()
+                            .setLogIndex(reply.getLogIndex())
+                            .setCommitInfos(reply.getCommitInfos())
+                            .setMessage(with(reply.getMessage().getContent(), trailer))
+                            .build());
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static Message with(ByteString content, Trailer trailer) {
+        return Message.valueOf(content.concat(ByteString.copyFrom(MarkCodec.toBytes(trailer))));
+    }
+
+    /** A deposed leader lacks entries, too. Its error sends the client to another peer. */
+    private CompletableFuture<RaftClientReply> refuse(
+            Division division, RaftClientRequest request, List<LogMark> seen) {
+        long term = division.getInfo().getCurrentTerm();
+        return lease.confirm(division)
+                .thenCompose(leads -> {
+                    try {
+                        LogMark mark =
+                                missing(division, seen)
+                                        .filter(_ -> leads)
+                                        .orElseThrow(() -> new IOException("no longer the leader"));
+                        return CompletableFuture.completedFuture(refusal(request, mark, term));
+                    } catch (IOException e) {
+                        return CompletableFuture.failedFuture(e);
+                    }
+                });
+    }
+
+    private RaftClientReply refusal(RaftClientRequest request, LogMark mark, long term) {
+        String reason =
+                "the metadata group was rolled back (restored from a snapshot or copy?): it lacks entry %d of term %d, which a server has seen. Such servers neither use nor delete anything for these tables. Start the peers on their newest directories; if those are lost, make new tables with 'ashlar metadata rebuild' and 'ashlar metadata import'"
+                        .formatted(mark.index(), mark.term());
+        if (warnedInTerm != term) {
+            warnedInTerm = term;
+            LOG.error("{}", reason);
+        }
+        return RaftClientReply.newBuilder()
+                .setRequest(request)
+                .setSuccess()
+                .setMessage(with(ByteString.EMPTY, new Trailer(List.of(), Optional.of(reason))))
+                .build();
+    }
+
+    /** The mark of this cluster, if this peer leads and its history does not include it. */
+    private Optional<LogMark> missing(Division division, List<LogMark> seen) throws IOException {
+        Optional<ClusterId> own = clusterOfLeader(division);
+        for (LogMark mark : seen) {
+            if (own.equals(Optional.of(mark.cluster())) && !includes(division, mark)) {
+                return Optional.of(mark);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private boolean includes(Division division, LogMark mark) throws IOException {
+        if (newest.equals(Optional.of(mark))
+                || Generation.of(division.getInfo().getCurrentTerm())
+                        > Generation.of(mark.term())) {
+            return true;
+        }
+        RaftLog log = division.getRaftLog();
+        if (Generation.of(division.getInfo().getCurrentTerm()) < Generation.of(mark.term())
+                || mark.index() > log.getLastCommittedIndex()) {
+            return false;
+        }
+        LogEntryProto entry = log.get(mark.index());
+        return entry == null || mark(mark.cluster(), entry).equals(mark); // null: purged
+    }
+
+    private Optional<ClusterId> clusterOfLeader(Division division) {
+        if (!division.getInfo().isLeaderReady()) {
+            return Optional.empty();
+        }
+        if (cluster.isEmpty()) {
+            cluster = tables.get();
+        }
+        return cluster;
+    }
+
+    /** Configuration entries are no marks: an {@link AddressChange} rewrites them. */
+    private Optional<LogMark> newest(Division division) throws IOException {
+        Optional<ClusterId> own = clusterOfLeader(division);
+        RaftLog log = division.getRaftLog();
+        long committed = log.getLastCommittedIndex();
+        for (long index = committed; own.isPresent() && index > committed - SEARCH; index--) {
+            Optional<LogMark> known = newest;
+            if (known.isPresent() && known.get().index() == index) {
+                return known;
+            }
+            LogEntryProto entry = index < 0 ? null : log.get(index);
+            if (entry == null) {
+                break;
+            }
+            if (entry.hasStateMachineLogEntry()) {
+                known = Optional.of(mark(own.get(), entry));
+                newest = known;
+                return known;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static LogMark mark(ClusterId cluster, LogEntryProto entry) {
+        StateMachineLogEntryProto content = entry.getStateMachineLogEntry();
+        CRC32C sum = new CRC32C();
+        sum.update(content.getClientId().asReadOnlyByteBuffer());
+        sum.update(content.getLogData().asReadOnlyByteBuffer());
+        return new LogMark(cluster, entry.getTerm(), entry.getIndex(), (int) sum.getValue());
+    }
+}

@@ -1,0 +1,85 @@
+package io.ashlar.metadata.raft.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.metadata.event.Event;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class PeerFeatureLevelsTest {
+
+    private static final HostPort PEER = new HostPort("10.0.0.1", 7101);
+
+    private final List<HostPort> asked = new ArrayList<>();
+    private OptionalInt answer = OptionalInt.empty();
+    private final PeerFeatureLevels levels =
+            new PeerFeatureLevels(
+                    peer -> {
+                        asked.add(peer);
+                        return answer;
+                    },
+                    Runnable::run);
+
+    private int pollAt(long seconds) {
+        levels.poll(List.of(PEER), Duration.ofSeconds(seconds).toNanos());
+        return levels.of(PEER);
+    }
+
+    @Test
+    void aPeerHasLevelOneUntilItReportsMore() {
+        assertEquals(1, levels.of(PEER));
+        assertEquals(1, pollAt(1));
+        answer = OptionalInt.of(Event.LEVEL);
+        assertEquals(Event.LEVEL, pollAt(3));
+        // One that is away is what it was.
+        answer = OptionalInt.empty();
+        assertEquals(Event.LEVEL, pollAt(20));
+        // One that was taken back to an older version says so.
+        answer = OptionalInt.of(1);
+        assertEquals(1, pollAt(40));
+        assertEquals(4, asked.size());
+    }
+
+    @Test
+    void isNotAskedOnEveryPoll() {
+        answer = OptionalInt.of(Event.LEVEL);
+        pollAt(1);
+        pollAt(2);
+        pollAt(3);
+        assertEquals(1, asked.size());
+    }
+
+    /** Whoever leads again has not heard what was said meanwhile. */
+    @Test
+    void asksAllAgainWhenALeadershipBegins() {
+        answer = OptionalInt.of(Event.LEVEL);
+        pollAt(1);
+        answer = OptionalInt.empty();
+        levels.restart();
+        assertEquals(1, pollAt(2));
+        assertEquals(2, asked.size());
+    }
+
+    @Test
+    void forgetsRemovedPeers() {
+        answer = OptionalInt.of(Event.LEVEL);
+        pollAt(1);
+        levels.poll(List.of(), 0);
+        assertEquals(1, levels.of(PEER));
+    }
+
+    @Test
+    void oneThatIsAwayIsAskedAgainSoon() {
+        answer = OptionalInt.of(Event.LEVEL);
+        pollAt(0);
+        answer = OptionalInt.empty();
+        pollAt(20);
+
+        answer = OptionalInt.of(1);
+        assertEquals(1, pollAt(22));
+    }
+}

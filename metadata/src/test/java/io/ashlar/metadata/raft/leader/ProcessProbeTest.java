@@ -1,0 +1,92 @@
+package io.ashlar.metadata.raft.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.ashlar.common.config.HostPort;
+import io.ashlar.common.id.ServerId;
+import io.ashlar.metadata.model.ServerRow;
+import io.ashlar.metadata.model.ServerState;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** When a server's process counts as ended before its session is over. */
+class ProcessProbeTest {
+
+    private final List<ServerRow> ended = new ArrayList<>();
+    private ProcessProbe.Result meeting = ProcessProbe.Result.OPEN;
+    private int knocks;
+    private final ProcessProbe probe =
+            new ProcessProbe(
+                    _ -> {
+                        knocks++;
+                        return meeting;
+                    },
+                    Runnable::run);
+
+    private static ServerRow process(long nonce) {
+        HostPort address = new HostPort("127.0.0.1", 1);
+        return new ServerRow(
+                new ServerId("server-1"),
+                new UUID(1, 1),
+                "zone",
+                address,
+                address,
+                ServerState.ALIVE,
+                nonce,
+                false);
+    }
+
+    private void quiet(long nonce) {
+        probe.probeNew(List.of(process(nonce)));
+        probe.probeQuiet(List.of(process(nonce)), ended::add);
+    }
+
+    @Test
+    void aProcessThatAcceptedAndNowRefusesHasExited() {
+        quiet(1);
+        assertEquals(List.of(), ended);
+        meeting = ProcessProbe.Result.REFUSED;
+        quiet(1);
+        assertEquals(List.of(process(1)), ended);
+    }
+
+    @Test
+    void aProcessThatDoesNotAnswerMayBeAlive() {
+        quiet(1);
+        meeting = ProcessProbe.Result.NO_ANSWER;
+        quiet(1);
+        assertEquals(List.of(), ended);
+    }
+
+    @Test
+    void aProcessThatNeverAcceptedMayBeBehindAFirewall() {
+        meeting = ProcessProbe.Result.REFUSED;
+        quiet(1);
+        quiet(1);
+        assertEquals(List.of(), ended);
+        assertEquals(1, knocks, "and is left alone");
+    }
+
+    @Test
+    void aRestartedProcessIsProbedAgain() {
+        quiet(1);
+        meeting = ProcessProbe.Result.REFUSED;
+        quiet(2);
+        assertEquals(List.of(), ended);
+    }
+
+    @Test
+    void anEndedListenerRefuses() throws IOException {
+        HostPort address;
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = new HostPort("127.0.0.1", socket.getLocalPort());
+            assertEquals(ProcessProbe.Result.OPEN, ProcessProbe.connect(address));
+        }
+        assertEquals(ProcessProbe.Result.REFUSED, ProcessProbe.connect(address));
+    }
+}
