@@ -116,7 +116,7 @@ final class GroupAdminClient {
                             heard(info.getRoleInfoProto(), info.getGroup().getPeer(id) != null))
                     : new GroupInfo.Empty(true);
         } catch (IOException | RuntimeException e) { // gRPC's
-            LOG.debug("{} does not say what it holds", address, e);
+            LOG.debug("{} did not report its group state", address, e);
             return TlsDiagnosis.of(e)
                     .<GroupInfo>map(why -> new GroupInfo.Unavailable(PeerState.Role.REFUSING, why))
                     .orElse(GroupInfo.BUSY);
@@ -163,7 +163,7 @@ final class GroupAdminClient {
                     ? OptionalInt.of(events)
                     : OptionalInt.of(1);
         } catch (IOException | StatusRuntimeException e) {
-            LOG.debug("{} does not say what it can apply", address, e);
+            LOG.debug("{} did not report its feature level", address, e);
             return OptionalInt.empty();
         }
     }

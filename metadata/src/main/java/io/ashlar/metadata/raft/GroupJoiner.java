@@ -88,7 +88,7 @@ final class GroupJoiner implements AutoCloseable {
             }
         } catch (IOException | RuntimeException e) {
             if (!closed) {
-                halt.now("metadata peer " + config.id() + " cannot begin its log", e);
+                halt.now("metadata peer " + config.id() + " cannot initialize its log", e);
             }
         }
     }
@@ -108,7 +108,7 @@ final class GroupJoiner implements AutoCloseable {
         if (leader.isPresent()) {
             joinThrough(leader.get());
         } else if (infos.values().stream().allMatch(GroupInfo.Empty.class::isInstance)) {
-            logOnce("forms a new group: no peer holds anything");
+            logOnce("forms a new group: all peers have empty directories");
             // In this order: from the first vote on, what is on this disk counts.
             directory.markJoined();
             open(Group.of(config.peers().stream().map(PeerAddress::address).toList()));
@@ -157,13 +157,15 @@ final class GroupJoiner implements AutoCloseable {
             logOnce(
                     "has an empty disk, and waits while the leader hears from a peer at its address");
         } else if (listed && !logOpen) {
-            logOnce("has an empty disk: the group is to forget the one that it had");
+            logOnce(
+                    "has an empty disk, and asks the leader to remove its previous "
+                            + "membership");
             change(leader, without);
         } else if (!logOpen) {
             open(RaftGroup.valueOf(Group.ID));
             logOpen = true;
         } else if (!listed) {
-            logOnce("has an empty log and is to be brought up to date");
+            logOnce("has an empty log, and asks the leader to add it and bring it up " + "to date");
             change(leader, Stream.concat(without.stream(), Stream.of(self)).toList());
         }
     }
@@ -177,7 +179,7 @@ final class GroupJoiner implements AutoCloseable {
             admin.change(leader, wanted);
         } catch (IOException e) {
             // Under way, or overtaken: the next look shows what became of it.
-            LOG.debug("{}: the group is not yet changed", config.id(), e);
+            LOG.debug("{}: the membership change has not completed", config.id(), e);
         }
     }
 

@@ -37,7 +37,7 @@ final class JoinDiagnosis {
             if (peer.startsWith(self.id() + "@") && !peer.equals(self.toString())) {
                 throw new StorageException(
                         ErrorCode.INVALID,
-                        "%s is a metadata peer already: choose another id than '%s'"
+                        "%s is a metadata peer already: choose an id other than '%s'"
                                 .formatted(peer, self.id()));
             }
         }
@@ -81,19 +81,20 @@ final class JoinDiagnosis {
             }
             case GroupInfo.Empty(boolean joining) -> {
                 if (joining && now - since > COPY_TIMEOUT.toNanos()) {
-                    throw fault("is being brought up to date: 'ashlar status' shows when it is");
+                    throw fault("is being brought up to date: 'ashlar status' shows its progress");
                 }
                 if (late && !joining) {
                     throw fault(
-                            "has an empty disk and asks no peer of this group: start it again with "
+                            "has an empty disk and has not contacted any peer of this group: "
+                                    + "start it again with "
                                     + start);
                 }
             }
             case GroupInfo.Member member -> {
                 if (isForeign(member, members)) {
                     throw fault(
-                            "holds the tables of another group: if nobody needs them, start it"
-                                    + " again with "
+                            "holds the tables of another group: if they are not needed, start"
+                                    + " it again with "
                                     + start);
                 }
                 if (late) {

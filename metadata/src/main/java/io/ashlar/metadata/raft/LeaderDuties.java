@@ -192,7 +192,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             peerReconnect.poll();
             return pauseNanos();
         } catch (RuntimeException | Error e) { // thrown on, it would be the last look
-            LOG.error("{}: looking for the other peers failed", config.id(), e);
+            LOG.error("{}: probing the other peers failed", config.id(), e);
             return LEADERLESS_NANOS;
         }
     }
@@ -324,7 +324,8 @@ final class LeaderDuties implements Leadership, AutoCloseable {
             if (!failure.equals(e.toString()) || now - failedAt > REPEAT_ERROR_NANOS) {
                 failure = e.toString();
                 failedAt = now;
-                LOG.error("{}: the duties of a peer wait", config.id(), e);
+                LOG.error(
+                        "{}: the peer's periodic tasks failed and will be retried", config.id(), e);
             }
         }
     }
@@ -474,7 +475,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         }
         if (isNew) {
             LOG.info(
-                    "{}: the process of {} has ended: nobody listens there", config.id(), row.id());
+                    "{}: the process of {} has ended: its port refuses connections",
+                    config.id(),
+                    row.id());
         }
         begin();
     }

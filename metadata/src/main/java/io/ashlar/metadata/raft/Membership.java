@@ -84,14 +84,14 @@ public final class Membership {
                 if (left.spare() < 0 && !acceptRisk) {
                     throw new StorageException(
                             ErrorCode.CONFLICT,
-                            "without %s the metadata group would stand still, for %s would be needed and does not answer: bring back or remove that one first; --accept-risk if only this machine does not reach it"
+                            "without %s the metadata group would lose its majority, because %s does not answer: bring back or remove that peer first, or use --accept-risk if it is unreachable only from this machine"
                                     .formatted(gone, left.absent()));
                 }
                 asked = true;
                 try {
                     admin.change(leader.get(), remaining);
                 } catch (IOException e) {
-                    LOG.debug("{} is not taken out yet", gone, e);
+                    LOG.debug("{} has not been removed yet", gone, e);
                 }
             }
             LockSupport.parkNanos(RETRY_INTERVAL_NANOS);
@@ -103,12 +103,13 @@ public final class Membership {
         if (remaining.size() == peers.size()) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    "%s is no metadata peer: these are %s"
+                    "%s is not a metadata peer: the peers are %s"
                             .formatted(gone, peers.stream().map(Group::address).toList()));
         }
         if (remaining.isEmpty()) {
             throw new StorageException(
-                    ErrorCode.INVALID, gone + " is the only metadata peer and holds everything");
+                    ErrorCode.INVALID,
+                    gone + " is the only metadata peer and holds the only copy of the tables");
         }
     }
 
@@ -152,7 +153,9 @@ public final class Membership {
                     || target.log().last() + MAX_TRANSFER_LAG < leader.log().committed()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
-                        to + " cannot lead now: see 'ashlar status' for what it lacks");
+                        to
+                                + " cannot lead now because it is unreachable or too far behind: "
+                                + "see 'ashlar status'");
             }
             pause = handOver(client, leader, to);
         }
@@ -175,7 +178,7 @@ public final class Membership {
                 .ifPresent(e -> {
                     throw new StorageException(
                             ErrorCode.UNAVAILABLE,
-                            "%s did not take the lead in time; try again".formatted(to),
+                            "%s did not become the leader in time; try again".formatted(to),
                             e);
                 });
         return Duration.ofNanos(longest);
@@ -192,7 +195,8 @@ public final class Membership {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.NOT_FOUND,
-                                "'%s' is no metadata peer: these are %s".formatted(name, peers)));
+                                "'%s' is not a metadata peer: the peers are %s"
+                                        .formatted(name, peers)));
     }
 
     /** The peers as {@code id@host:port}; an address alone of those whose id the leader lacks. */
@@ -215,7 +219,7 @@ public final class Membership {
     private StorageException noLeader() {
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
-                "the metadata group at %s has no leader, or its peers do not agree: check that a majority of them runs"
+                "the metadata group at %s has no leader, or its peers do not agree: check that a majority of them is running"
                         .formatted(known));
     }
 }

@@ -58,10 +58,11 @@ public final class MetadataGroup {
         }
         return Optional.of(
                 able == 0 && by.containsKey(PeerState.Role.NEW)
-                        ? "the first start of a metadata group needs all of its peers, it does not"
-                                + " answer yet: "
+                        ? "the metadata group does not answer yet, because its first start "
+                                + "needs all of its peers: "
                                 + all
-                        : "the metadata group does not answer, most of its peers are needed: "
+                        : "the metadata group does not answer, because it needs a majority "
+                                + "of its peers: "
                                 + all);
     }
 }

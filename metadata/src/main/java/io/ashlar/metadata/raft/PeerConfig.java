@@ -38,7 +38,7 @@ public record PeerConfig(
         for (PeerAddress peer : peers) {
             if (!seen.add(peer.id()) || !seen.add(peer.address())) {
                 throw new IllegalArgumentException(
-                        "peer " + peer + " has an id or an address that another one has too");
+                        "peer " + peer + " has the same id or address as another peer");
             }
         }
         if (!seen.contains(id)) {

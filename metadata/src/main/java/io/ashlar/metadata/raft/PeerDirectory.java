@@ -167,7 +167,7 @@ final class PeerDirectory implements AutoCloseable {
             if (Files.exists(directory.resolve("raft"))) {
                 throw new StorageException(
                         ErrorCode.CORRUPT,
-                        "directory %s holds a log, but the file 'peer' that says whose is missing: restore it, or give an empty directory"
+                        "directory %s holds a log, but the file 'peer', which names its owner, is missing: restore it, or give an empty directory"
                                 .formatted(directory));
             }
             return Optional.empty();

@@ -177,7 +177,7 @@ public final class RaftMetadataClient implements MetadataClient {
             pauseBriefly();
         }
         return new Answer.Rejected(
-                ErrorCode.CONFLICT, "others changed the same things meanwhile; try again");
+                ErrorCode.CONFLICT, "concurrent changes conflicted with this command; try again");
     }
 
     /** For a moment, so that those who were in each other's way do not meet again. */

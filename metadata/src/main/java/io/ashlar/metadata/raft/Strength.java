@@ -55,8 +55,8 @@ public record Strength(int peers, List<HostPort> silent) {
                     "%s: bring back or remove %s"
                             .formatted(
                                     spare() < 0
-                                            ? "the metadata group stands still, most of its peers"
-                                                    + " are needed"
+                                            ? "the metadata group is unavailable, because it needs a majority "
+                                                    + "of its peers"
                                             : spare() == 0
                                                     ? "the loss of one more metadata peer stops the"
                                                             + " group"
@@ -70,7 +70,7 @@ public record Strength(int peers, List<HostPort> silent) {
         }
         return peers % 2 == 0
                 ? Optional.of(
-                        "%d metadata peers bear no more losses than %d do: add or remove one"
+                        "%d metadata peers tolerate no more failures than %d do: add or remove one"
                                 .formatted(peers, peers - 1))
                 : Optional.empty();
     }

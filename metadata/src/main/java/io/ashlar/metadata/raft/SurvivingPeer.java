@@ -118,7 +118,7 @@ public final class SurvivingPeer implements AutoCloseable {
             elect(log, Math.max(next, Generation.termAt(now)), address());
         } catch (IOException e) {
             throw new StorageException(
-                    ErrorCode.IO, "cannot cut the log in " + log + ": " + Reason.of(e), e);
+                    ErrorCode.IO, "cannot truncate the log in " + log + ": " + Reason.of(e), e);
         }
         writeSinglePeerConfiguration(log, end, address());
     }

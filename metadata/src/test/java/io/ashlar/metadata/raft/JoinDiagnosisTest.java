@@ -62,7 +62,8 @@ class JoinDiagnosisTest {
     void advisesARestartWithThePeersOfTheGroup() {
         assertFalse(isIn(new GroupInfo.Empty(false), 0));
         assertEquals(
-                "m4@h:4 has an empty disk and asks no peer of this group: start it again with"
+                "m4@h:4 has an empty disk and has not contacted any peer of this group:"
+                        + " start it again with"
                         + " 'ashlar metadata --id m4 --peers m4@h:4,m1@h:1 --dir EMPTY_DIR'",
                 fault(new GroupInfo.Empty(false), 11));
     }

@@ -54,7 +54,7 @@ class LeaderDutiesTest {
             logger.detachAppender(lines);
             logger.setLevel(before);
         }
-        String line = "m1: the process of server-2 has ended: nobody listens there";
+        String line = "m1: the process of server-2 has ended: its port refuses connections";
         assertEquals(
                 List.of(line, line),
                 lines.list.stream()

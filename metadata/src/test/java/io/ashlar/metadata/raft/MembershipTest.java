@@ -119,7 +119,7 @@ class MembershipTest {
 
         PeerAddress twin = new PeerAddress("m1", fourth.address());
         String taken = refused(ErrorCode.INVALID, () -> membership.add(twin));
-        assertTrue(taken.contains("another id"), taken);
+        assertTrue(taken.contains("an id other than"), taken);
 
         // Started as the only one, it has begun a group of its own.
         PeerConfig alone = PeerConfig.of("m4", fourth.toString(), directory.resolve("alone"));

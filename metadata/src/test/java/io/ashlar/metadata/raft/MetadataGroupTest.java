@@ -59,12 +59,12 @@ class MetadataGroupTest {
     @Test
     void aFirstStartNeedsAllPeersAndALaterOneMost() {
         assertEquals(
-                "the first start of a metadata group needs all of its peers, it does not answer"
-                        + " yet: h:1 (says NEW), h:2 (says NEW), h:3 (says UNREACHABLE)",
+                "the metadata group does not answer yet, because its first start needs all of its"
+                        + " peers: h:1 (says NEW), h:2 (says NEW), h:3 (says UNREACHABLE)",
                 obstacle(PeerState.Role.NEW, PeerState.Role.NEW, PeerState.Role.UNREACHABLE));
         String later =
                 obstacle(PeerState.Role.FOLLOWER, PeerState.Role.NEW, PeerState.Role.UNREACHABLE);
-        assertTrue(later.contains("most of its peers are needed"), later);
+        assertTrue(later.contains("needs a majority of its peers"), later);
     }
 
     @Test

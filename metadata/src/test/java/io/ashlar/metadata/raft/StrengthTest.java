@@ -38,7 +38,8 @@ class StrengthTest {
         assertEquals(
                 "the loss of one of the 2 metadata peers stops the group: add a third", risk(2, 0));
         assertEquals(
-                "4 metadata peers bear no more losses than 3 do: add or remove one", risk(4, 0));
+                "4 metadata peers tolerate no more failures than 3 do: add or remove one",
+                risk(4, 0));
         assertEquals(
                 "the loss of one more metadata peer stops the group: bring back or remove h:1",
                 risk(3, 1));

@@ -145,7 +145,7 @@ public final class SeenLogMarks implements AutoCloseable {
             } catch (IOException e) {
                 // Not at the first: a new server has yet to make its directory.
                 if (++failedSaves == 2) {
-                    LOG.warn("cannot write {}, and tries again: {}", file, Reason.of(e));
+                    LOG.warn("cannot write {}, will retry: {}", file, Reason.of(e));
                 }
                 saveSoon();
             }

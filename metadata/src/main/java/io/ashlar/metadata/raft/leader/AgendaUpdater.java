@@ -61,7 +61,7 @@ public final class AgendaUpdater implements AutoCloseable {
         try {
             publish(tables.read(view -> Agenda.of(view, observed, appliedIndex, agenda)));
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.debug("no agenda: servers ask, and hear why", e);
+            LOG.debug("cannot compute the agenda; servers will poll instead", e);
             restart();
         } finally {
             endPass(System.nanoTime() - began);

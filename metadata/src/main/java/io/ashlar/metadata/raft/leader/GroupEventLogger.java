@@ -47,7 +47,7 @@ public final class GroupEventLogger {
             leaderSeenAt = now;
             reportedNoLeader = false;
         } else if (!reportedNoLeader && now - leaderSeenAt >= GRACE_PERIOD.toNanos()) {
-            lines.add(new Line(true, "nobody leads the metadata group"));
+            lines.add(new Line(true, "the metadata group has no leader"));
             reportedNoLeader = true;
         }
         others.forEach((peer, answers) -> {

@@ -70,7 +70,7 @@ public final class PeerReconnect {
             probe.connect(address.resolve(), CONNECT_MILLIS);
             return true;
         } catch (IOException e) {
-            LOG.trace("{} is away", address, e);
+            LOG.trace("{} is unreachable", address, e);
             return false;
         }
     }

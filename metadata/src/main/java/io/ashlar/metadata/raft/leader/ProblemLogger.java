@@ -37,7 +37,7 @@ public final class ProblemLogger {
     private static String resolved(Key key) {
         return switch (key.kind()) {
             case Problem.BACKUP ->
-                    "the scheduled backup of volume '%s' has no problem any more"
+                    "the scheduled backup of volume '%s' no longer has a problem"
                             .formatted(key.subject());
             case Problem.NO_RUNNER -> "no backup schedule lacks a runner any more";
             default -> "server '%s' is no longer %s".formatted(key.subject(), key.kind());

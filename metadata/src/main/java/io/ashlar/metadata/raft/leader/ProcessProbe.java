@@ -98,7 +98,7 @@ public final class ProcessProbe {
             LOG.trace("{} refuses", address, e);
             return Result.REFUSED;
         } catch (IOException e) {
-            LOG.trace("{} is away", address, e);
+            LOG.trace("{} is unreachable", address, e);
             return Result.NO_ANSWER;
         }
     }

@@ -75,7 +75,7 @@ public final class SlowLeaderTransfer {
         }
         tried = now;
         LOG.warn(
-                "{}: its disk is slow, so the peer at {} is to lead",
+                "{}: its disk is slow, so it transfers leadership to the peer at {}",
                 peer,
                 next.get().peer.getAddress());
         TransferLeadershipRequest request =

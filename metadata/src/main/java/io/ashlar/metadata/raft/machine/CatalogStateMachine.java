@@ -150,7 +150,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
         try {
             checkpoints.syncReceived();
         } catch (IOException e) {
-            throw new UncheckedIOException("a snapshot that was received cannot be kept", e);
+            throw new UncheckedIOException("cannot sync a received snapshot", e);
         }
         if (getLifeCycleState() != LifeCycle.State.PAUSED) { // as publishing the last one failed
             getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -196,7 +196,10 @@ public final class CatalogStateMachine extends BaseStateMachine {
         try {
             tables.verify();
         } catch (StorageException e) {
-            LOG.debug("closed, or damaged and told", e);
+            LOG.debug(
+                    "the tables were closed during verification, or their damage was "
+                            + "already reported",
+                    e);
         }
     }
 
@@ -233,7 +236,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
                                     System.currentTimeMillis(),
                                     System.nanoTime())));
         } catch (StorageException e) {
-            LOG.debug("not planned; the client hears why when it asks", e);
+            LOG.debug("cannot plan the command; the client gets the error from its next read", e);
             return Optional.empty();
         }
     }

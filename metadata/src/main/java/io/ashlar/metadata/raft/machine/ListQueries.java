@@ -60,7 +60,8 @@ final class ListQueries implements AutoCloseable {
         try {
             executor.execute(() -> {
                 if (executor.isShutdown() || clock.getAsLong() - deadline > 0) {
-                    answer.completeExceptionally(new ReadException("the list waited too long"));
+                    answer.completeExceptionally(
+                            new ReadException("the list query waited too long in the queue"));
                 } else {
                     var _ = answer.completeAsync(query, Runnable::run);
                 }

@@ -56,7 +56,7 @@ final class ReplayBound {
                                     TIMEOUT_MILLIS,
                                     1));
         } catch (IOException e) {
-            LOG.debug("no snapshot this time", e);
+            LOG.debug("the snapshot request failed", e);
         }
     }
 }

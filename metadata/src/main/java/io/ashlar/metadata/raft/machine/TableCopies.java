@@ -51,7 +51,8 @@ final class TableCopies implements AutoCloseable {
     private static Answer expired() {
         return new Answer.Rejected(
                 ErrorCode.CONFLICT,
-                "this copy of the tables is over, or another metadata peer made it: begin again");
+                "this copy of the tables has expired, or another metadata peer "
+                        + "started it: begin again");
     }
 
     /** Before the tables are replaced or closed, which waits for all who read them. */

@@ -98,7 +98,7 @@ public final class PeerMetrics implements Export {
         } catch (IOException | RuntimeException e) {
             // Before it is a member, while its log is opened, and while a snapshot replaces the
             // tables.
-            LOG.debug("{}: nothing to show now", peer, e);
+            LOG.debug("{}: cannot sample the metrics now", peer, e);
         }
     }
 

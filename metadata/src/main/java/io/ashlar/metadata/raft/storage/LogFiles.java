@@ -59,7 +59,10 @@ public final class LogFiles {
             }
             if (torn && name.isOpen()) {
                 if (!file.endsInZeros()) {
-                    LOG.info("{}: entry {} was never finished", name.path(), next(file));
+                    LOG.info(
+                            "{}: discarding entry {}, which was only partly written",
+                            name.path(),
+                            next(file));
                 }
                 keepValidEntries(file);
             }
@@ -94,7 +97,7 @@ public final class LogFiles {
     private static StorageException damaged(LogFile file) {
         return new StorageException(
                 ErrorCode.CORRUPT,
-                "entry %d of the log is damaged or missing, at byte %d of %s, and may have been confirmed: if most other peers are well, start this one with an empty directory; if it is the last one, 'ashlar metadata override' goes on without that entry and all after it"
+                "entry %d of the log is damaged or missing, at byte %d of %s, and may have been acknowledged: if a majority of the peers is healthy, start this one with an empty directory; if it is the last peer, 'ashlar metadata override' discards that entry and all after it"
                         .formatted(next(file), file.end(), file.name().path()));
     }
 

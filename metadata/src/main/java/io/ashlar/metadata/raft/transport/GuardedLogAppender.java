@@ -112,7 +112,8 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
                 throw e; // Ratis begins anew with another sender
             }
             LOG.warn(
-                    "{} cannot be brought up to date now, and is no member yet: {}",
+                    "{} cannot be brought up to date now, and has not joined the "
+                            + "group yet: {}",
                     getFollower().getPeer().getAddress(),
                     Reason.of(e));
         }
