@@ -23,10 +23,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stopped group gets new addresses. Its peer m3 has missed the last change. */
+@Tag("long")
 class AddressChangeTest {
 
     private static Path stopped;

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aPeerThatWasAwayTooLongReceivesASnapshot(@TempDir Path directory) {
         try (TestGroup group =
                         new TestGroup(

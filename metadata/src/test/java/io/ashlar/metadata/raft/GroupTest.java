@@ -81,7 +81,9 @@ class GroupTest {
             client.submit(new Command.DrainServer(server(3), false));
             return !((Answer.News) client.ask(new Query.ReadNews(-1, 1))).rows().isEmpty();
         });
+        long before = System.currentTimeMillis();
         client.submit(createVolume("told", GIB, 1));
+        long after = System.currentTimeMillis();
         Answer.News news = (Answer.News) client.ask(new Query.ReadNews(-1000, 1000));
         NewsRow told =
                 news.rows().stream()
@@ -89,7 +91,7 @@ class GroupTest {
                         .findFirst()
                         .orElseThrow();
         assertEquals(NewsKind.VOLUME_CREATED, told.kind());
-        assertTrue(Math.abs(System.currentTimeMillis() - told.atMillis()) < 60_000, told::toString);
+        assertTrue(before <= told.atMillis() && told.atMillis() <= after, told::toString);
     }
 
     @Test

@@ -115,7 +115,8 @@ final class HeartbeatSenderTest {
                     };
                 };
         Server leader =
-                NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                NettyServerBuilder.forAddress(
+                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .addService(
                                 ServerServiceDefinition.builder(ByteStreams.SERVICE)
                                         .addMethod(ByteStreams.READ, waking)

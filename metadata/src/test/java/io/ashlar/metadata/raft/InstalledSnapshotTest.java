@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a peer has received is as safe as what it wrote itself. */
+@Tag("long")
 class InstalledSnapshotTest {
 
     private static Set<String> below(Path root) throws IOException {

@@ -24,6 +24,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
@@ -83,6 +84,7 @@ class LivenessProbeTest {
     }
 
     @Test
+    @Tag("long")
     void namesACertificateThatHasExpired(@TempDir Path folder) throws Exception {
         KeyStore authority = made(folder.resolve("ca"), "ca");
         Path peer = folder.resolve("peer");

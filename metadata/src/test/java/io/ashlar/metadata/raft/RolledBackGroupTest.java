@@ -24,11 +24,13 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group of one is put back to an image from before a change that a server has seen. */
+@Tag("long")
 class RolledBackGroupTest {
 
     private final List<HostPort> address = TestGroup.freeAddresses(1);

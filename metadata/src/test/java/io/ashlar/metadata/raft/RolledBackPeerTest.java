@@ -21,10 +21,12 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers are restored from older images of their directories, or cloned. */
+@Tag("long")
 class RolledBackPeerTest {
 
     private static final List<String> ALL = List.of("m1", "m2", "m3");

@@ -24,10 +24,12 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One disk of a group takes for ever to flush; the others are well. */
+@Tag("long")
 class SlowDiskTest {
 
     private final List<Peer> peers = new ArrayList<>();

@@ -17,10 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Entries and reads wait while a leader makes a snapshot. */
+@Tag("long")
 class SlowSnapshotTest {
 
     private static final Duration TERM = Duration.ofSeconds(1);

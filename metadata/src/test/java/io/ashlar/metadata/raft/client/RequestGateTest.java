@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.ashlar.metadata.raft.client.RequestGate.Kind;
 import io.ashlar.metadata.raft.TestGroup;
+import io.ashlar.metadata.raft.client.RequestGate.Kind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
