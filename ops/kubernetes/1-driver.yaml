@@ -1,10 +1,10 @@
-# What Kubernetes has to know of the driver.
+# Registers the CSI driver with Kubernetes, with its namespace and configuration.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: ashlar
   labels:
-    pod-security.kubernetes.io/enforce: privileged # the node part mounts for others
+    pod-security.kubernetes.io/enforce: privileged # the node plugin mounts volumes for other pods
 ---
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
@@ -16,7 +16,7 @@ spec:
   fsGroupPolicy: File
   volumeLifecycleModes: [Persistent]
 ---
-# Where the metadata group is: put in your own.
+# The addresses of the metadata peers. Replace them with your own.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,4 +1,4 @@
-# One controller for the cluster: the driver, and the sidecars that bring it Kubernetes' wishes.
+# The controller plugin, one per cluster: the driver and the standard CSI sidecars that call it.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -80,7 +80,7 @@ spec:
       serviceAccountName: ashlar-controller
       containers:
         - name: driver
-          image: registry.example/ashlar:latest # yours, with the Ashlar package
+          image: registry.example/ashlar:latest # your own image with the Ashlar package
           command: [ashlar, csi]
           args: [--mode=controller, "--endpoint=unix:///csi/csi.sock"]
           envFrom:

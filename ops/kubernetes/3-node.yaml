@@ -1,4 +1,5 @@
-# The node part, on every node. It mounts for others, so it needs their view of mounts and devices.
+# The node plugin, on every node. It mounts volumes for other pods, so it needs the host's devices
+# and bidirectional mount propagation.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -20,7 +21,7 @@ spec:
         - operator: Exists
       containers:
         - name: driver
-          image: registry.example/ashlar:latest # yours, with the Ashlar package
+          image: registry.example/ashlar:latest # your own image with the Ashlar package
           command: [ashlar, csi]
           args: [--mode=node, "--endpoint=unix:///csi/csi.sock", --node=$(NODE)]
           env:

@@ -1,4 +1,4 @@
-# Volumes of three copies, and their snapshots.
+# A storage class for volumes with three mirrors, and a snapshot class.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
@@ -11,7 +11,7 @@ allowVolumeExpansion: true
 reclaimPolicy: Delete
 volumeBindingMode: Immediate
 ---
-# Needs the resources of Kubernetes' snapshot controller.
+# Requires the custom resource definitions of the Kubernetes snapshot controller.
 apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshotClass
 metadata:

@@ -1,10 +1,10 @@
-# `promtool test rules alerts.test.yaml`: which alerts fire after ten minutes of each fault, none when
-# all is well.
+# `promtool test rules alerts.test.yaml`: checks which alerts fire for each fault, and that none
+# fires in a healthy cluster.
 rule_files: [alerts.yaml]
 evaluation_interval: 15s
 tests:
 
-- name: all is well
+- name: a healthy cluster
   interval: 15s
   input_series:
   - {series: 'up{job="ashlar-server", instance="a:1"}', values: '1x60'}
@@ -32,7 +32,7 @@ tests:
   promql_expr_test:
   - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 10m, exp_samples: [{value: 0}]}
 
-- name: a server has one link of two to another that is alive
+- name: a server has only one of two links to a live server
   interval: 15s
   input_series:
   - {series: 'ashlar_server_alive{server="s2"}', values: '1x60'}
@@ -43,7 +43,7 @@ tests:
     eval_time: 10m
     exp_samples: [{labels: '{alertname="AshlarPeerUnreachable", peer="s2"}', value: 1}]
 
-- name: that other one is dead
+- name: a server has no links to a dead server
   interval: 15s
   input_series:
   - {series: 'ashlar_server_alive{server="s2"}', values: '0x60'}
@@ -54,7 +54,7 @@ tests:
     eval_time: 10m
     exp_samples: [{labels: '{alertname="AshlarServerDown", server="s2"}', value: 1}]
 
-- name: no peer leads
+- name: the metadata group has no leader
   interval: 15s
   input_series:
   - {series: 'up{job="ashlar-metadata", instance="a:2"}', values: '1x60'}
@@ -67,7 +67,7 @@ tests:
     - {labels: '{alertname="AshlarMetadataNoLeader"}', value: 1}
     - {labels: '{alertname="AshlarMetadataPeerDown"}', value: 1}
 
-- name: disks in trouble
+- name: disk faults
   interval: 15s
   input_series:
   - {series: 'ashlar_device_free_bytes{device="/full"}', values: '4096x60'}
@@ -87,7 +87,7 @@ tests:
     - {labels: '{alertname="AshlarDeviceHangs", device="/hangs"}', value: 1}
     - {labels: '{alertname="AshlarBadBlocks", device="/rotten"}', value: 1}
 
-- name: volumes in trouble
+- name: volume faults
   interval: 15s
   input_series:
   - {series: 'ashlar_cluster_volumes_unavailable', values: '1x60'}

@@ -1,5 +1,5 @@
-# Alerts for Prometheus: `rule_files: [alerts.yaml]`. They expect the jobs of prometheus.yaml. Each
-# says in `command` what to run to learn more.
+# Alerts for Prometheus: `rule_files: [alerts.yaml]`. They expect the jobs of prometheus.yaml.
+# The `command` annotation of each alert names a command that shows the details.
 groups:
 - name: ashlar
   rules:
@@ -10,18 +10,18 @@ groups:
     for: 30s
     labels: {severity: critical}
     annotations:
-      summary: "{{ $value }} volumes have no mirror that is in sync and within reach"
-      description: Their clients wait. Bring back the servers that hold the last mirrors in sync.
+      summary: "{{ $value }} volumes have no reachable in-sync mirror"
+      description: Their I/O is blocked. Restart the servers that hold the last in-sync mirrors.
       command: ashlar volume list
   - alert: AshlarVolumeDegraded
     expr: max(ashlar_cluster_volumes_degraded) > 0
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $value }} volumes have fewer mirrors than they should have"
+      summary: "{{ $value }} volumes have fewer usable mirrors than configured"
       description: >-
-        They are served. A server or device that does not return is replaced after the grace
-        period, if others have room.
+        They are still available. If a server or device does not return within the grace period,
+        its mirrors are rebuilt on other devices that have enough free space.
       command: ashlar status
   - alert: AshlarRequestsFail
     expr: sum by (volume) (increase(ashlar_volume_request_failures_total[5m])) > 0
@@ -29,10 +29,10 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: "clients of volume {{ $labels.volume }} get errors"
-      description: Most often a device is full.
+      description: The most common cause is a full device.
       command: "ashlar volume show {{ $labels.volume }}"
   - alert: AshlarBlockUnreadable
-    # increase() misses what a new process counted before its first scrape, as after a power cut.
+    # increase() misses events that a new process counted before its first scrape, as after a power cut.
     expr: >-
       sum(increase(ashlar_coordinator_blocks_unreadable_total[1h]) > 0
       or (ashlar_coordinator_blocks_unreadable_total > 0
@@ -40,7 +40,7 @@ groups:
     labels: {severity: critical}
     annotations:
       summary: blocks of a volume cannot be read on any mirror
-      description: The log of the volume's coordinator names them. Reads fail until they are written.
+      description: The log of the volume's coordinator lists them. Reads fail until they are overwritten.
       command: ashlar status
   - alert: AshlarWritesLost
     expr: >-
@@ -51,8 +51,8 @@ groups:
       and on (instance) (time() - process_start_time_seconds < 3600)))
     labels: {severity: critical}
     annotations:
-      summary: a volume went on without writes that were acknowledged and not flushed
-      description: The power of all its mirrors was lost, or an operator has overridden it.
+      summary: a volume may have lost writes that were acknowledged but not flushed
+      description: All its mirrors lost power, or an operator overrode its in-sync set.
       command: ashlar volume list
 
   # ---- disks ----
@@ -63,7 +63,7 @@ groups:
     annotations:
       summary: "device {{ $labels.device }} of {{ $labels.instance }} is full"
       description: >-
-        Writes to volumes with a mirror there fail. Trim or delete volumes, add a device, or drain
+        Writes to volumes with a mirror on it fail. Trim or delete volumes, add a device, or drain
         the server.
       command: ashlar server list
   - alert: AshlarDeviceNearlyFull
@@ -73,14 +73,14 @@ groups:
     for: 5m
     labels: {severity: warning}
     annotations:
-      summary: "device {{ $labels.device }} of {{ $labels.instance }} has less than a tenth free"
+      summary: "device {{ $labels.device }} of {{ $labels.instance }} has less than 10% free space"
       command: ashlar server list
   - alert: AshlarDeviceFailed
     expr: ashlar_device_failed == 1
     labels: {severity: warning}
     annotations:
       summary: "device {{ $labels.device }} of {{ $labels.instance }} has failed"
-      description: Its mirrors are made anew elsewhere. Replace the disk.
+      description: Its mirrors are rebuilt on other devices. Replace the disk.
       command: ashlar server list
   - alert: AshlarDeviceHangs
     expr: ashlar_device_silent_seconds > 5
@@ -97,8 +97,8 @@ groups:
       and on (instance) (time() - process_start_time_seconds < 3600))
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.instance }} found blocks that its disks had changed"
-      description: They are repaired from other mirrors. A disk that does so again is to be replaced.
+      summary: "{{ $labels.instance }} found corrupt blocks on its disks"
+      description: They are repaired from other mirrors. Replace the disk if this happens again.
       command: ashlar server list
 
   # ---- servers ----
@@ -107,9 +107,9 @@ groups:
     for: 30s
     labels: {severity: warning}
     annotations:
-      summary: "server {{ $labels.server }} is gone, frozen or cut off"
+      summary: "server {{ $labels.server }} is down, frozen or unreachable"
       description: >-
-        Others have taken its volumes over. If it is not to return, remove it.
+        Other servers have taken over its volumes. If it will not return, remove it.
       command: ashlar server list
   - alert: AshlarPeerUnreachable
     expr: >-
@@ -118,8 +118,8 @@ groups:
     for: 1m
     labels: {severity: warning}
     annotations:
-      summary: "{{ $labels.instance }} does not reach server {{ $labels.peer }}, which is alive"
-      description: A firewall, a wrong address or a certificate keeps them apart.
+      summary: "{{ $labels.instance }} cannot reach server {{ $labels.peer }}, which is alive"
+      description: Check the firewall, the server's address and the certificates.
       command: ashlar server list
 
   # ---- backups ----
@@ -156,8 +156,8 @@ groups:
     annotations:
       summary: the metadata group has no leader
       description: >-
-        Volumes are served on while their mirrors are well; nothing can be changed or taken over.
-        Start a majority of the peers.
+        Volumes with healthy mirrors keep serving I/O, but metadata changes and failovers are not
+        possible. Start a majority of the metadata peers.
       command: ashlar status
   - alert: AshlarMetadataPeerDown
     expr: up{job="ashlar-metadata"} == 0
@@ -165,5 +165,5 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: "metadata peer {{ $labels.instance }} does not answer"
-      description: The group goes on with a majority.
+      description: The group keeps working while a majority of its peers is up.
       command: ashlar status

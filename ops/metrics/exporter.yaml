@@ -1,17 +1,17 @@
-# Rules of Prometheus' JMX exporter for Ashlar's daemons. `--metrics HOST:PORT` uses them as they
-# are; for the exporter as an agent: -javaagent:jmx_prometheus_javaagent.jar=HOST:PORT:exporter.yaml
+# Rules of Prometheus' JMX exporter for Ashlar's daemons. `--metrics HOST:PORT` uses them directly.
+# To run the exporter as an agent: -javaagent:jmx_prometheus_javaagent.jar=HOST:PORT:exporter.yaml
 #
-# Each rule is cached: with many volumes a scrape would else spend its time on these patterns. What
-# there is most of comes first, for each rule remembers what it did not match, too.
+# Every rule is cached, because with many volumes pattern matching would dominate a scrape. Rules for
+# the most numerous attributes come first, because each rule also caches its non-matches.
 includeObjectNames: ["ashlar:*"]
-# Each kind of message between two peers has three.
+# Ratis registers three MBeans for each message type between two peers.
 excludeObjectNames: ["ashlar:name=*message_metrics*,*"]
 rules:
 
-# ---- volumes: what clients of this server see, and what their coordinator knows ----
+# ---- volumes: client I/O at this server, and the coordinator's state ----
 - pattern: '^ashlar<type=client, name="(.+)"><(read|write|flush|zero)>([\d.]+|\+Inf): '
   name: ashlar_volume_request_seconds_buckets
-  help: Requests of clients that took at most le seconds, cumulative.
+  help: Client requests that took at most le seconds (cumulative).
   labels: {volume: "$1", operation: "$2", le: "$3"}
   cache: true
 - pattern: '^ashlar<type=volume, name="(.+)"><>(\w+): '
@@ -22,13 +22,13 @@ rules:
   cache: true
 - pattern: '^ashlar<type=client, name="(.+)"><(read|write|flush|zero)>count: '
   name: ashlar_volume_requests_total
-  help: Requests of clients that worked.
+  help: Client requests that succeeded.
   labels: {volume: "$1", operation: "$2"}
   type: COUNTER
   cache: true
 - pattern: '^ashlar<type=client, name="(.+)"><(read|write|flush|zero)>sum: '
   name: ashlar_volume_request_seconds_total
-  help: Time that clients waited for their requests.
+  help: Total latency of client requests.
   labels: {volume: "$1", operation: "$2"}
   type: COUNTER
   cache: true
@@ -64,7 +64,7 @@ rules:
   type: GAUGE
   cache: true
 
-# ---- whatever there are many of: the type is the label ----
+# ---- objects with many instances: the MBean type becomes the label name ----
 - pattern: '^ashlar<type=(\w+), name="(.+)"><(\w+)>([\d.]+|\+Inf): '
   name: ashlar_$1_$3_seconds_buckets
   labels: {"$1": "$2", le: "$4"}
@@ -87,7 +87,7 @@ rules:
   type: GAUGE
   cache: true
 
-# ---- what the process has once; the names of Ratis contain the peer's, which the target says ----
+# ---- per-process metrics; the peer id in Ratis' names is dropped, as the target identifies it ----
 - pattern: '^ashlar<name=raft\.(\w+)\.[^,@]+@group-\w+\.([^,]+), type=(?:meters|timers|counters)><>Count: '
   name: ashlar_raft_$1_$2
   cache: true

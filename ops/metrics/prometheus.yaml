@@ -1,4 +1,4 @@
-# For Prometheus: where the daemons of a cluster of three machines answer that were started with
+# Example Prometheus configuration for a cluster of three machines. Start each daemon with
 # `--metrics HOST:PORT`.
 rule_files: [alerts.yaml]
 scrape_configs:

@@ -53,13 +53,13 @@ public final class Attachment implements AutoCloseable {
             }
             if (requestLimit.compareTo(SERVERS_KNOW) < 0) {
                 throw new IllegalArgumentException(
-                        "the time limit of a request must be at least "
+                        "the request timeout must be at least "
                                 + SERVERS_KNOW.toSeconds()
-                                + " s: a server that is cut off may execute what it holds until"
-                                + " then");
+                                + " s: until then, a partitioned server may still execute a request"
+                                + " that it has received");
             }
             if (deadLimit.toSeconds() < 1) {
-                throw new IllegalArgumentException("time limits must be at least one second");
+                throw new IllegalArgumentException("timeouts must be at least one second");
             }
         }
 
@@ -135,7 +135,7 @@ public final class Attachment implements AutoCloseable {
         ServerLink one = links.getFirst();
         if (wish.links() > 1 && (one.export().flags() & CAN_MULTI_CONN) == 0) {
             throw new StorageException(
-                    ErrorCode.INVALID, first + " allows one connection for each client");
+                    ErrorCode.INVALID, first + " allows only one connection per client");
         }
         while (links.size() < wish.links()) {
             links.add(ServerLink.open(first, wish.volume()));
@@ -148,12 +148,12 @@ public final class Attachment implements AutoCloseable {
         if (answer == NbdDriver.Answer.DONE) {
             return false;
         }
-        String identity = wish.device().identity().orElse("something unknown");
+        String identity = wish.device().identity().orElse("an unknown backend");
         String wanted = wish.identity(one.export());
         if (!identity.equals(wanted)) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "%s is in use, by %s and not %s".formatted(wish.device(), identity, wanted));
+                    "%s is in use by %s, not by %s".formatted(wish.device(), identity, wanted));
         }
         return true;
     }
@@ -191,7 +191,7 @@ public final class Attachment implements AutoCloseable {
     private boolean listen(Duration time) {
         int dead = driver.awaitDeadLinks(wish.device(), time);
         if (dead > 0) {
-            LOG.warn("{}: {} of its connections died", wish.device(), dead);
+            LOG.warn("{}: {} of its connections failed", wish.device(), dead);
             keeper.died(dead);
         }
         return dead > 0;
@@ -240,7 +240,7 @@ public final class Attachment implements AutoCloseable {
         // All that died of one cause before the first success: they go the same way.
         listen(Duration.ZERO);
         if (link.taken()) {
-            LOG.info("{} goes on over {}", wish.device(), server);
+            LOG.info("{} goes on over a new connection to {}", wish.device(), server);
             keeper.taken(System.nanoTime());
         } else {
             keeper.notNeeded(System.nanoTime());

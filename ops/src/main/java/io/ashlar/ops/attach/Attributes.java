@@ -67,7 +67,8 @@ final class Attributes {
         while (in.remaining() >= HEADER_BYTES) {
             int length = Short.toUnsignedInt(in.getShort(in.position()));
             if (length < HEADER_BYTES || length > in.remaining()) {
-                throw new IllegalArgumentException("an attribute of " + length + " bytes");
+                throw new IllegalArgumentException(
+                        "invalid netlink attribute length of " + length + " bytes");
             }
             int type = Short.toUnsignedInt(in.getShort(in.position() + 2)) & TYPE_MASK;
             found.add(

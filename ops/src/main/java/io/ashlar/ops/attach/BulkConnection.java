@@ -163,7 +163,7 @@ final class BulkConnection implements AutoCloseable {
         Map<Integer, List<Run>> runs =
                 ask(BLOCK_STATUS, false, length, request, new byte[0], 0, 0).runs;
         if (!runs.keySet().containsAll(contexts)) {
-            throw failed("it answers a block status without its contexts");
+            throw failed("the server's block status reply lacks a requested context");
         }
         return contexts.stream().map(runs::get).toList();
     }
@@ -273,14 +273,14 @@ final class BulkConnection implements AutoCloseable {
                 request.end();
             }
         } else {
-            throw failed("it sends what is no reply");
+            throw failed("the server sent an invalid reply header");
         }
     }
 
     private Request request(long cookie) {
         Request request = open.get(cookie);
         if (request == null) {
-            throw failed("it answers what was not asked");
+            throw failed("the server replied to an unknown request");
         }
         return request;
     }
@@ -293,7 +293,7 @@ final class BulkConnection implements AutoCloseable {
             ByteBuffer hole = ByteBuffer.wrap(wire.receive(12));
             within(request, hole.getLong(), hole.getInt()); // the array has zeros already
         } else if (length < 0 || length > MOST_BYTES) {
-            throw failed("it sends a reply of " + length + " bytes");
+            throw failed("the server sent an invalid reply length of " + length + " bytes");
         } else {
             take(request, type, ByteBuffer.wrap(wire.receive(length)));
         }
@@ -302,7 +302,7 @@ final class BulkConnection implements AutoCloseable {
     private int within(Request request, long offset, int length) {
         long at = offset - request.offset;
         if (at < 0 || length < 0 || at + length > request.data.length) {
-            throw failed("it sends bytes that nobody asked for");
+            throw failed("the server sent data outside the requested range");
         }
         return (int) at;
     }

@@ -197,7 +197,7 @@ final class Libc {
                 }
             }
         } catch (Throwable e) {
-            throw new IllegalStateException("a call of the C library", e);
+            throw new IllegalStateException("a C library call failed", e);
         }
     }
 

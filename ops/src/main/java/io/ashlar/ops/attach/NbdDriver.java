@@ -69,9 +69,10 @@ final class NbdDriver implements AutoCloseable {
                         CONTROL_FAMILY, GET_FAMILY, Attributes.none().with(FAMILY_NAME, "nbd"));
         if (found.error() == ENOENT) {
             throw new StorageException(
-                    ErrorCode.UNAVAILABLE, "the kernel's NBD driver is not loaded: modprobe nbd");
+                    ErrorCode.UNAVAILABLE,
+                    "the kernel's NBD driver is not loaded; run 'modprobe nbd'");
         }
-        check(found.error(), "look for the NBD driver");
+        check(found.error(), "look up the NBD driver");
         Attributes known = found.answers().getFirst().attributes();
         for (Attributes group : known.nested(GROUPS).each()) {
             if (group.text(GROUP_NAME).orElse("").equals("nbd_mc_group")) {
@@ -98,20 +99,19 @@ final class NbdDriver implements AutoCloseable {
      */
     Answer offer(NbdDevice device, Terms terms, int socket) {
         return reconfigure(
-                DeviceRequests.offer(device, terms, socket), "give " + device + " a connection");
+                DeviceRequests.offer(device, terms, socket), "add a connection to " + device);
     }
 
     /** Tells a device its size. Returns when all that was under way has been answered. */
     Answer resize(NbdDevice device, Terms terms) {
-        return reconfigure(
-                DeviceRequests.resize(device, terms), "tell " + device + " its new size");
+        return reconfigure(DeviceRequests.resize(device, terms), "resize " + device);
     }
 
     /**
      * Whether a device may have connections: unlike {@code attached}, not one that was detached.
      */
     boolean living(NbdDevice device, String identity) {
-        return reconfigure(DeviceRequests.nothing(device, identity), "ask after " + device)
+        return reconfigure(DeviceRequests.nothing(device, identity), "query " + device)
                 == Answer.DONE;
     }
 
@@ -142,7 +142,7 @@ final class NbdDriver implements AutoCloseable {
                         family,
                         STATUS,
                         Attributes.none().with(DeviceRequests.INDEX, device.index()));
-        check(outcome.error(), "ask after " + device);
+        check(outcome.error(), "query " + device);
         return outcome.answers().stream()
                 .flatMap(answer -> answer.attributes().nested(DEVICE_LIST).each().stream())
                 .anyMatch(one ->
@@ -186,7 +186,7 @@ final class NbdDriver implements AutoCloseable {
         if (error < 0) {
             throw new StorageException(
                     ErrorCode.IO,
-                    "the kernel does not %s: %s; see dmesg".formatted(what, Libc.error(error)));
+                    "the kernel failed to %s: %s; see dmesg".formatted(what, Libc.error(error)));
         }
     }
 

@@ -40,7 +40,7 @@ final class NbdHandshake {
             if (other || now.bytes < bytes) {
                 throw new StorageException(
                         ErrorCode.CONFLICT,
-                        "%s has another volume '%s' now: %s; attached is: %s"
+                        "%s now serves another volume named '%s' (%s); the attached volume has %s"
                                 .formatted(server, name, now.text(), text()));
             }
             // The driver was told once what it is.
@@ -61,7 +61,7 @@ final class NbdHandshake {
 
         private Export described(ByteBuffer info) {
             if (info.remaining() != 10) {
-                throw strange("what it says of the export has no form");
+                throw strange("the server's export information is malformed");
             }
             return new Export(info.getLong(), Short.toUnsignedInt(info.getShort()), volume);
         }
@@ -111,7 +111,7 @@ final class NbdHandshake {
         if (greeting.getLong() != GREETING
                 || greeting.getLong() != OPTION
                 || (flags & FIXED_NEWSTYLE) == 0) {
-            throw strange("its greeting is not that of an NBD server");
+            throw strange("not an NBD server: invalid greeting");
         }
         wire.send(ByteBuffer.allocate(4).putInt(flags & (FIXED_NEWSTYLE | NO_ZEROES)).array());
     }
@@ -122,7 +122,8 @@ final class NbdHandshake {
         if (reply(STARTTLS).kind != ACK) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "it speaks no TLS with NBD clients: see --nbd-tls of 'ashlar server'");
+                    "the server does not offer TLS to NBD clients; see --nbd-tls of 'ashlar"
+                        + " server'");
         }
     }
 
@@ -130,10 +131,10 @@ final class NbdHandshake {
         ask(STRUCTURED_REPLY, new byte[0]);
         Reply reply = reply(STRUCTURED_REPLY);
         if (reply.kind == ERR_TLS_REQD) {
-            throw new StorageException(ErrorCode.INVALID, "it wants TLS: add --tls DIR");
+            throw new StorageException(ErrorCode.INVALID, "the server requires TLS; add --tls DIR");
         }
         if (reply.kind != ACK) {
-            throw strange("it does not know structured replies");
+            throw strange("the server does not support structured replies");
         }
     }
 
@@ -198,7 +199,7 @@ final class NbdHandshake {
         int kind = header.getInt();
         int length = header.getInt();
         if (magic != REPLY || option != asked || length < 0 || length > MAX_PAYLOAD) {
-            throw strange("its reply to option " + asked + " has no form");
+            throw strange("the server's reply to option " + asked + " is malformed");
         }
         return new Reply(kind, ByteBuffer.wrap(wire.receive(length)));
     }
@@ -234,12 +235,13 @@ final class NbdHandshake {
     private static StorageException refused(String volume, int kind, ByteBuffer why) {
         if (kind == ERR_TLS_REQD) {
             return new StorageException(
-                    ErrorCode.INVALID, "it wants TLS, which the kernel's driver cannot speak");
+                    ErrorCode.INVALID,
+                    "the server requires TLS, which the kernel's NBD driver does not support");
         }
         String said = StandardCharsets.UTF_8.decode(why).toString();
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
-                "it refuses volume '%s': %s"
+                "the server refuses volume '%s': %s"
                         .formatted(volume, said.isEmpty() ? "error " + (kind & 0xffff) : said));
     }
 

@@ -67,7 +67,7 @@ final class Netlink implements AutoCloseable {
         byte[] request = new NetlinkMessage.Generic(asked, family, command, attributes).request();
         int sent = Libc.send(socket, request, 0);
         if (sent < 0) {
-            throw failed("cannot send to the kernel", sent);
+            throw failed("cannot send a netlink request", sent);
         }
         List<NetlinkMessage.Generic> answers = new ArrayList<>();
         while (true) {
@@ -90,7 +90,7 @@ final class Netlink implements AutoCloseable {
     List<NetlinkMessage> await(Duration limit) {
         int ready = Libc.pollReadable(socket, (int) limit.toMillis());
         if (ready < 0) {
-            throw failed("cannot wait for the kernel", ready);
+            throw failed("cannot poll the netlink socket", ready);
         }
         return ready == 0 ? List.of() : receive();
     }
@@ -102,7 +102,7 @@ final class Netlink implements AutoCloseable {
             return List.of(new NetlinkMessage.Lost());
         }
         if (received < 0) {
-            throw failed("cannot hear the kernel", received);
+            throw failed("cannot read from the netlink socket", received);
         }
         return NetlinkMessage.parse(message.flip());
     }

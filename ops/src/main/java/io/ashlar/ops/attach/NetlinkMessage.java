@@ -73,7 +73,8 @@ sealed interface NetlinkMessage {
             int length = in.getInt(start);
             int body = length - HEADER_BYTES;
             if (body < GENERIC_BYTES || length > in.remaining()) {
-                throw new IllegalArgumentException("a netlink message of " + length + " bytes");
+                throw new IllegalArgumentException(
+                        "invalid netlink message length of " + length + " bytes");
             }
             int type = Short.toUnsignedInt(in.getShort(start + 4));
             int sequence = in.getInt(start + 8);

@@ -75,7 +75,8 @@ final class SocketWire implements Wire, AutoCloseable {
         } catch (IOException e) {
             throw broken(e);
         } catch (GeneralSecurityException e) {
-            throw new StorageException(ErrorCode.INVALID, "no TLS: " + e.getMessage(), e);
+            throw new StorageException(
+                    ErrorCode.INVALID, "cannot set up TLS: " + e.getMessage(), e);
         }
     }
 
@@ -125,7 +126,7 @@ final class SocketWire implements Wire, AutoCloseable {
     private static StorageException broken(IOException e) {
         String why = e.getMessage();
         return new StorageException(
-                ErrorCode.UNAVAILABLE, why == null ? "it closed the connection" : why, e);
+                ErrorCode.UNAVAILABLE, why == null ? "the server closed the connection" : why, e);
     }
 
     private static void closeQuietly(Socket socket) {

@@ -46,7 +46,7 @@ final class TcpSocket implements Wire, AutoCloseable {
     /** Connects, or fails within the limit. */
     static TcpSocket connect(InetSocketAddress address, Duration limit) {
         if (address.isUnresolved()) {
-            throw new StorageException(ErrorCode.UNAVAILABLE, "no address is known");
+            throw new StorageException(ErrorCode.UNAVAILABLE, "cannot resolve the host name");
         }
         boolean four = address.getAddress() instanceof Inet4Address;
         int descriptor = Libc.socket(four ? AF_INET : AF_INET6, SOCK_STREAM_CLOEXEC, 0);
@@ -109,7 +109,8 @@ final class TcpSocket implements Wire, AutoCloseable {
     @Override
     public void send(byte[] bytes) {
         if (check(Libc.send(descriptor, bytes, MSG_NOSIGNAL)) < bytes.length) {
-            throw new StorageException(ErrorCode.UNAVAILABLE, "it does not read");
+            throw new StorageException(
+                    ErrorCode.UNAVAILABLE, "send timed out: the server is not reading");
         }
     }
 
@@ -118,7 +119,8 @@ final class TcpSocket implements Wire, AutoCloseable {
         ByteBuffer all = ByteBuffer.allocate(count);
         while (all.hasRemaining()) {
             if (check(Libc.receive(descriptor, all, 0)) == 0) {
-                throw new StorageException(ErrorCode.UNAVAILABLE, "it closed the connection");
+                throw new StorageException(
+                        ErrorCode.UNAVAILABLE, "the server closed the connection");
             }
         }
         return all.array();

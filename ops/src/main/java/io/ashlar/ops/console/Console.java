@@ -116,13 +116,13 @@ public final class Console implements AutoCloseable {
                 refuse(exchange, 421, "use the address on which the console listens");
             } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
                 exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-                refuse(exchange, 405, "the console only reads");
+                refuse(exchange, 405, "the console is read-only");
             } else {
                 Optional<Content> content = content(exchange);
                 if (content.isPresent()) {
                     send(exchange, content.get());
                 } else {
-                    refuse(exchange, 404, "there is nothing here");
+                    refuse(exchange, 404, "not found");
                 }
             }
         } catch (CompletionException e) { // the metadata group does not answer

@@ -77,9 +77,9 @@ public final class Daemon {
     private static void close(String name, AutoCloseable part, CountDownLatch closed) {
         try {
             part.close();
-            LOG.info("{} ended", name);
+            LOG.info("{} stopped", name);
         } catch (Exception e) {
-            LOG.error("{} did not end cleanly", name, e);
+            LOG.error("{} did not stop cleanly", name, e);
         } finally {
             closed.countDown();
         }

@@ -142,7 +142,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         try {
             part.close();
         } catch (Exception e) {
-            LOG.error("a part of the cluster did not end cleanly", e);
+            LOG.error("a member of the cluster did not stop cleanly", e);
         }
     }
 }

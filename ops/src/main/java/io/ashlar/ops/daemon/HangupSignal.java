@@ -27,7 +27,9 @@ public final class HangupSignal {
             handle(() -> readAgain(files));
         } catch (ReflectiveOperationException e) {
             LOG.warn(
-                    "SIGHUP ends this process; files are read at its start only: {}", Reason.of(e));
+                    "cannot handle SIGHUP, so it will terminate this process instead of reloading"
+                        + " files: {}",
+                    Reason.of(e));
         }
     }
 
@@ -52,13 +54,16 @@ public final class HangupSignal {
     /** A loop head: whatever goes wrong, the daemon serves on. */
     static void readAgain(List<? extends Reloadable> files) {
         if (files.isEmpty()) {
-            LOG.info("SIGHUP: there is no file to read again");
+            LOG.info("SIGHUP: no files to reload");
         }
         for (Reloadable file : files) {
             try {
                 LOG.info("SIGHUP: now in use: {}", file.readAgain());
             } catch (StorageException e) {
-                LOG.error("SIGHUP: {} stays as it was: {}", file, e.getMessage());
+                LOG.error(
+                        "SIGHUP: cannot reload {}, keeping the previous version: {}",
+                        file,
+                        e.getMessage());
             }
         }
     }

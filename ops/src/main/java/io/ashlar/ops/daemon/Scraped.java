@@ -76,7 +76,7 @@ public final class Scraped {
         } catch (IOException e) {
             throw new StorageException(
                     ErrorCode.IN_USE,
-                    "cannot answer scrapes on %s (%s): give --metrics another address"
+                    "cannot serve metrics on %s (%s): give --metrics another address"
                             .formatted(address, e.getMessage()),
                     e);
         }

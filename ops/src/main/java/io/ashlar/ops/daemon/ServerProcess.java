@@ -74,7 +74,7 @@ public final class ServerProcess implements AutoCloseable {
                 if (e.code() != ErrorCode.UNAVAILABLE || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                LOG.warn("{} waits: {}", name, e.getMessage());
+                LOG.warn("{} is waiting to start: {}", name, e.getMessage());
                 pause.accept(backoff.next());
             }
         }

@@ -25,10 +25,11 @@ public final class ServiceManager {
                                 .start()
                                 .waitFor();
                 if (code != 0) {
-                    LOG.warn("systemd does not know that this process serves: exit code {}", code);
+                    LOG.warn(
+                            "cannot notify systemd that this process is ready: exit code {}", code);
                 }
             } catch (IOException e) {
-                LOG.warn("systemd does not know that this process serves: {}", Reason.of(e));
+                LOG.warn("cannot notify systemd that this process is ready: {}", Reason.of(e));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

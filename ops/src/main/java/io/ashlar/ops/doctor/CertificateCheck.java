@@ -43,7 +43,7 @@ public final class CertificateCheck {
                         new Warning(
                                 "certificate",
                                 file.toString(),
-                                "%s cannot be read (%s): put a certificate in PEM form there"
+                                "%s cannot be read (%s): it must contain a certificate in PEM format"
                                         .formatted(file, e.getMessage())));
             }
         }
@@ -55,7 +55,7 @@ public final class CertificateCheck {
         return new Warning(
                 "certificate",
                 file.toString(),
-                "%s %s%s: replace it, then have each daemon read it again with SIGHUP"
+                "%s %s%s: replace it, then send SIGHUP to each daemon to reload it"
                         .formatted(file, state, end));
     }
 }

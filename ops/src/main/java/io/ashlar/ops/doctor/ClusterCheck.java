@@ -51,7 +51,7 @@ public final class ClusterCheck {
                     new Warning(
                             "disk",
                             name,
-                            "device %s has failed: replace the disk and start the server again, or 'ashlar device remove %s %s' if it is gone for good"
+                            "device %s has failed: replace the disk and restart the server, or run 'ashlar device remove %s %s' if it is permanently gone"
                                     .formatted(name, device.server(), device.path())));
         }
         for (ServerReport report : cluster.reports().values()) {
@@ -62,7 +62,7 @@ public final class ClusterCheck {
                             new Warning(
                                     "disk",
                                     name,
-                                    "device %s has %s left of %s: add a device or server, or trim and delete volumes"
+                                    "device %s has only %s free of %s: add a device or server, or trim and delete volumes"
                                             .formatted(
                                                     name,
                                                     new ByteSize(space.freeBytes()),
@@ -78,7 +78,7 @@ public final class ClusterCheck {
                     new Warning(
                             "server",
                             server.id().name(),
-                            "server %s is gone: 'ashlar explain %s' says what that means"
+                            "server %s is down: run 'ashlar explain %s' to see the impact"
                                     .formatted(server.id(), server.id())));
             return;
         }
@@ -88,7 +88,7 @@ public final class ClusterCheck {
                         new Warning(
                                 "port",
                                 server.id().name(),
-                                "server %s is alive, and %s does not answer from here: check its address and the firewall"
+                                "server %s is alive, but %s is unreachable from this machine: check its address and the firewall"
                                         .formatted(server.id(), address)));
             }
         }

@@ -36,8 +36,9 @@ public final class MachineCheck {
                     new Warning(
                             "clock",
                             "this machine",
-                            "the clock of this machine is not synchronised, so its logs and events"
-                                    + " cannot be compared: 'timedatectl set-ntp true'"));
+                            "the clock of this machine is not synchronised, so its timestamps"
+                                + " cannot be compared with those of other machines: run"
+                                + " 'timedatectl set-ntp true'"));
         }
         return found;
     }
@@ -69,7 +70,7 @@ public final class MachineCheck {
         return new Warning(
                 "limit",
                 daemon + " " + pid,
-                "the %s with process id %s may open %d files only: start it with 'ulimit -n 65536', or LimitNOFILE=65536 in its unit"
+                "the %s with process id %s may open only %d files: start it with 'ulimit -n 65536', or LimitNOFILE=65536 in its unit"
                         .formatted(daemon, pid, most));
     }
 

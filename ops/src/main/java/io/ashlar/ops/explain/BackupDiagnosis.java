@@ -8,9 +8,10 @@ import java.util.Optional;
 /** What is wrong with scheduled backups. */
 final class BackupDiagnosis {
     private static final String RETRIED =
-            "A failed backup is retried, at most a quarter of its period later.";
+            "A failed backup is retried within a quarter of its period.";
     private static final String LOOK =
-            "See 'ashlar backup schedules'; after a correction, 'ashlar backup run VOLUME' tries at once.";
+            "See 'ashlar backup schedules'; after fixing the cause, 'ashlar backup run VOLUME'"
+                + " retries at once.";
 
     private BackupDiagnosis() {}
 
@@ -22,9 +23,10 @@ final class BackupDiagnosis {
                         findings.add(
                                 new Finding(
                                         Urgency.NOTICE,
-                                        "no scheduled backup is made",
+                                        "scheduled backups are not running",
                                         "no runner is alive",
-                                        "Due backups start when a runner does.",
+                                        "Backups that are due start as soon as a runner is"
+                                            + " available.",
                                         "Start 'ashlar runner' on at least one machine.")));
         List<Problem> failing = ofKind(problems, Problem.BACKUP);
         if (!failing.isEmpty()) {

@@ -42,7 +42,7 @@ public final class ClusterDiagnosis {
                         all.add(
                                 Explanation.of(
                                         "cluster",
-                                        List.of(felt.finding("mirrors have no place")),
+                                        List.of(felt.finding("mirrors cannot be placed")),
                                         "")));
         diagnosis.causes.forEach((cause, felt) -> {
             if (cause instanceof Cause.Locked(MasterId master)) {
@@ -85,7 +85,7 @@ public final class ClusterDiagnosis {
                         finding.urgency(),
                         finding.what(),
                         finding.why(),
-                        "What its mirrors lack is copied from the others."
+                        "Its mirrors are resyncing from the in-sync mirrors."
                                 + Progress.of(cluster.reports(), volumes).words(),
                         finding.todo(),
                         finding.sinceMillis());
@@ -94,15 +94,14 @@ public final class ClusterDiagnosis {
     /** What has happened to this server, if the cause lies there. */
     private Optional<String> headline(Cause cause, ServerId asked) {
         return switch (cause) {
-            case Cause.ServerGone(ServerId server) -> only(server, asked, server + " is gone");
+            case Cause.ServerGone(ServerId server) -> only(server, asked, server + " is down");
             case Cause.DeviceFailed(ServerId server, var device) ->
                     only(server, asked, "the device " + cluster.path(device) + " has failed");
-            case Cause.Behind(ServerId server) ->
-                    only(server, asked, server + " is being brought up to date");
+            case Cause.Behind(ServerId server) -> only(server, asked, server + " is resyncing");
             case Cause.RolledBack(ServerId server) ->
                     only(server, asked, server + " was rolled back to an older state");
             case Cause.Leaving(ServerId server) ->
-                    only(server, asked, "mirrors move away from " + server);
+                    only(server, asked, "mirrors are moving off " + server);
             // Volumes that are well feel it, too: it is said of the device.
             case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_) -> Optional.empty();
         };
@@ -146,10 +145,10 @@ public final class ClusterDiagnosis {
             String all = Count.names(names, "volume");
             boolean one = names.size() == 1;
             return switch (urgency) {
-                case STOPPED -> "clients of " + all + " wait";
-                case AT_RISK -> all + (one ? " has" : " have") + " one copy left";
-                case DEGRADED -> all + (one ? " has" : " have") + " a copy less";
-                case NOTICE, HEALTHY -> all + (one ? " has" : " have") + " all copies";
+                case STOPPED -> "I/O on " + all + " is blocked";
+                case AT_RISK -> all + (one ? " has" : " have") + " only one usable mirror";
+                case DEGRADED -> all + (one ? " has" : " have") + " reduced redundancy";
+                case NOTICE, HEALTHY -> all + (one ? " has" : " have") + " full redundancy";
             };
         }
     }

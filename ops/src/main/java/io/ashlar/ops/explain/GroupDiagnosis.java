@@ -39,13 +39,15 @@ public final class GroupDiagnosis {
                 findings.add(
                         new Finding(
                                 spare <= 0 ? Urgency.AT_RISK : Urgency.DEGRADED,
-                                "%s at %s does not do its part".formatted(name, peer.address()),
+                                "%s at %s is not participating in the group"
+                                        .formatted(name, peer.address()),
                                 "it " + says(peer),
-                                "The other peers go on without it.",
+                                "The other metadata peers continue without it.",
                                 peer.role() == PeerState.Role.SILENT
-                                        ? "Look at its machine; if it stays silent, start it again."
-                                        : "Start it again; if its disk is lost, with an empty"
-                                                + " --dir.")));
+                                        ? "Check its machine, and restart the peer if it stays"
+                                              + " unresponsive."
+                                        : "Restart it. If its disk is lost, restart it with an"
+                                              + " empty --dir.")));
         return findings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -53,10 +55,12 @@ public final class GroupDiagnosis {
                                 "metadata group",
                                 findings,
                                 spare <= 0
-                                        ? "If one more peer left now, nothing could be changed or"
-                                                + " taken over. Volumes that are well would go on."
-                                        : Count.of(spare, "more peer")
-                                                + " may leave now, and the group goes on."));
+                                        ? "If one more metadata peer fails, the group loses its"
+                                              + " quorum: no changes and no failovers. Healthy"
+                                              + " volumes would keep serving I/O."
+                                        : "The group tolerates the failure of "
+                                                + Count.of(spare, "more peer")
+                                                + "."));
     }
 
     /** Explains a group that does not answer. */
@@ -66,13 +70,13 @@ public final class GroupDiagnosis {
                 List.of(
                         new Finding(
                                 Urgency.STOPPED,
-                                "nothing can be changed or taken over",
+                                "metadata changes and failovers are not possible",
                                 failure,
-                                "Volumes whose mirrors are well go on serving their clients.",
+                                "Volumes with healthy mirrors keep serving I/O.",
                                 said.stream().anyMatch(peer -> !counts(peer))
-                                        ? "Start the peers that are away: most of them are needed."
-                                                + " If most are lost for ever: 'ashlar metadata"
-                                                + " override'."
+                                        ? "Start the metadata peers that are down: the group needs"
+                                              + " a majority. If a majority is permanently lost,"
+                                              + " use 'ashlar metadata override'."
                                         : "")),
                 "");
     }
@@ -80,9 +84,9 @@ public final class GroupDiagnosis {
     private static String says(PeerState peer) {
         return switch (peer.role()) {
             case UNREACHABLE -> "cannot be reached: its process, machine or network is down";
-            case SILENT -> "accepts connections and does not answer: it is frozen or busy";
+            case SILENT -> "accepts connections but does not answer: it is frozen or busy";
             case REFUSING -> "does not accept the certificate: " + peer.says();
-            case NEW -> "began with an empty disk and is brought up to date";
+            case NEW -> "started with an empty disk and is catching up";
             case LEADER, FOLLOWER, BUSY -> peer.says();
         };
     }

@@ -35,7 +35,7 @@ record Progress(long leftBytes, long copiedBytes) {
         if (leftBytes == 0) {
             return "";
         }
-        String left = " " + new ByteSize(leftBytes) + " are left";
+        String left = " " + new ByteSize(leftBytes) + " left to copy";
         return copiedBytes == 0
                 ? left + "."
                 : left + ", about " + time(leftBytes / copiedBytes) + " at this rate.";

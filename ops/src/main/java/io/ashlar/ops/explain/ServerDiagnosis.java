@@ -67,8 +67,8 @@ public final class ServerDiagnosis {
         return new Finding(
                 Urgency.AT_RISK,
                 "the device " + path + " of " + server + " is full: writes are refused",
-                "volumes with a mirror there have written all that it can hold",
-                "Reads, trims and deletions go on, and writes as soon as there is room.",
+                "the volumes with a mirror on it have used all its space",
+                "Reads, trims and deletions still work. Writes resume when space is free.",
                 "Trim or delete volumes, or add a device or a server and drain this one.");
     }
 
@@ -101,32 +101,33 @@ public final class ServerDiagnosis {
     }
 
     private Finding gone(long mirrors) {
-        String why = "it sends no sign of life: its process, machine or network is down or frozen";
+        String why = "it sends no heartbeats: its process, machine or network is down or frozen";
         return mirrors == 0
                 ? new Finding(
                         Urgency.NOTICE,
-                        "it is gone, and no mirror is on it",
+                        "it is down and holds no mirrors",
                         why,
-                        "Nothing misses it.",
-                        "If it will not return: 'ashlar server remove " + server + "'.")
+                        "No volume is affected.",
+                        "If it will not return, run 'ashlar server remove " + server + "'.")
                 : new Finding(
                         Urgency.DEGRADED,
                         Count.of(mirrors, "mirror") + " on it cannot be reached",
                         why,
-                        "If this lasts for "
+                        "After "
                                 + after()
-                                + ", its mirrors are made anew where there is a place.",
-                        "Start it again, and it copies only what changed.");
+                                + " of downtime, its mirrors are rebuilt on other servers that have"
+                                + " space.",
+                        "Restart it. Only the blocks that changed are resynced.");
     }
 
     private static Finding drained(long mirrors) {
         return new Finding(
                 Urgency.NOTICE,
                 "it is being drained; " + Count.of(mirrors, "mirror") + " left",
-                "an operator asked for it",
+                "an operator requested the drain",
                 mirrors == 0
                         ? "It is empty and may be stopped."
-                        : "Its mirrors and leases move to other servers.",
+                        : "Its mirrors and leases are moving to other servers.",
                 "");
     }
 
@@ -145,18 +146,18 @@ public final class ServerDiagnosis {
         return new Finding(
                 mirrors == 0 ? Urgency.NOTICE : Urgency.DEGRADED,
                 "the device " + device.path() + " has failed",
-                "it reported an error, or was not there when the server started",
+                "it reported an error, or was missing when the server started",
                 mirrors == 0
-                        ? "No mirror is on it any more."
-                        : "If this lasts for "
+                        ? "It no longer holds any mirrors."
+                        : "After "
                                 + after()
                                 + ", its "
                                 + Count.of(mirrors, "mirror")
-                                + " will be made anew where there is a place.",
+                                + " will be rebuilt on other devices that have space.",
                 mirrors == 0
-                        ? "'ashlar device remove %s %s' has the cluster forget it."
+                        ? "Run 'ashlar device remove %s %s' to remove it from the cluster."
                                 .formatted(server, device.path())
-                        : "The log of " + server + " says what happened.");
+                        : "See the log of " + server + " for the cause.");
     }
 
     private long mirrors(DeviceRow device) {
@@ -179,14 +180,14 @@ public final class ServerDiagnosis {
             }
         }
         if (touched == 0) {
-            return "No volume has a mirror on it: it may leave.";
+            return "It holds no mirrors and can be stopped safely.";
         }
-        String start = "If it left now, " + Count.of(touched, "volume") + " would lose a copy";
+        String start = "If it failed now, " + Count.of(touched, "volume") + " would lose a mirror";
         return stopping.isEmpty()
-                ? start + " and go on."
+                ? start + " but stay available."
                 : start
                         + ", and "
                         + Count.names(stopping, "volume")
-                        + " would stop until its return.";
+                        + " would stop until it returns.";
     }
 }

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 /** Finds out what a volume lacks, extent by extent, and says each cause once. */
 public final class VolumeDiagnosis {
 
-    private static final String LAST_RESORT = "'ashlar volume override' lets an older copy go on.";
+    private static final String LAST_RESORT = "'ashlar volume override' promotes a stale mirror.";
 
     private final VolumeView view;
     private final ClusterTables cluster;
@@ -136,7 +136,7 @@ public final class VolumeDiagnosis {
     }
 
     private LocationRow location(MirrorId mirror) {
-        return Objects.requireNonNull(view.locations().get(mirror), "a mirror without a place");
+        return Objects.requireNonNull(view.locations().get(mirror), "a mirror without a location");
     }
 
     private List<Finding> findings() {
@@ -169,21 +169,22 @@ public final class VolumeDiagnosis {
     private static Finding schedule(Problem problem) {
         return new Finding(
                 Urgency.NOTICE,
-                "snapshots are not taken when they are due",
+                "scheduled snapshots are failing",
                 problem.message(),
-                "The next one is tried when it is due.",
-                "See 'ashlar snapshot schedules', or take one by hand.");
+                "The next snapshot is attempted at its scheduled time.",
+                "See 'ashlar snapshot schedules', or take a snapshot manually.");
     }
 
     /** One thing to mend, since the last of them left. */
     private Finding allGone(List<ServerId> servers) {
         return new Finding(
                         Urgency.STOPPED,
-                        "clients wait: the last acknowledged writes are on " + Count.list(servers),
-                        "none of these servers sends a sign of life: their processes, machines or"
+                        "I/O is blocked: the last acknowledged writes are on "
+                                + Count.list(servers),
+                        "none of these servers sends heartbeats: their processes, machines or"
                                 + " network are down or frozen",
                         waits(),
-                        "Start them again. If they are lost for ever: " + LAST_RESORT)
+                        "Restart them. If they are permanently lost, " + LAST_RESORT)
                 .since(
                         servers.stream()
                                 .flatMap(server ->
@@ -212,11 +213,10 @@ public final class VolumeDiagnosis {
         if (!last.isEmpty()) {
             return "If "
                     + Count.list(last)
-                    + " left now, the volume would stop until its return: nobody else has all"
-                    + " acknowledged writes.";
+                    + " failed now, the volume would stop: no other server has all acknowledged"
+                    + " writes.";
         }
-        return (fewest == 2 ? "One more server" : fewest - 1 + " more servers")
-                + " may leave now, and the volume goes on.";
+        return "The volume tolerates the failure of " + Count.of(fewest - 1, "more server") + ".";
     }
 
     private Finding dated(Cause cause, Extents extents) {
@@ -236,7 +236,7 @@ public final class VolumeDiagnosis {
                             extents.worst,
                             missing(server, stopped) + where,
                             server
-                                    + " sends no sign of life: its process, machine or network is"
+                                    + " sends no heartbeats: its process, machine or network is"
                                     + " down or frozen",
                             stopped ? waits() : replaced(server),
                             startAgain(server, stopped));
@@ -255,8 +255,8 @@ public final class VolumeDiagnosis {
                             extents.worst,
                             "the mirror on " + server + " is not in sync" + where,
                             isReplacement(server)
-                                    ? "it is new there, and takes the place of another"
-                                    : server + " was away, or too slow, while others went on",
+                                    ? "it is a new mirror that replaces another one"
+                                    : server + " was down or too slow, and missed writes",
                             stopped ? waits() : copying(server),
                             "");
             case Cause.RolledBack(ServerId server) ->
@@ -268,67 +268,66 @@ public final class VolumeDiagnosis {
                                     + " was restored from an older image, or replaced by a clone",
                             stopped ? waits() : copying(server),
                             stopped
-                                    ? "Bring back a current mirror. If there is none: "
+                                    ? "Bring back an up-to-date mirror. If there is none, "
                                             + LAST_RESORT
                                     : "");
             case Cause.Leaving(ServerId server) ->
                     new Finding(
                             extents.worst,
-                            "a mirror moves away from " + server + where,
+                            "a mirror is moving off " + server + where,
                             cluster.draining(server)
                                     ? server + " is being drained"
-                                    : "another place was chosen for it",
-                            "The old copy stays until the new one is in sync.",
+                                    : "another location was chosen for it",
+                            "The old mirror is kept until the new one is in sync.",
                             "");
             case Cause.Locked(MasterId master) ->
                     new Finding(
                             Urgency.STOPPED,
                             "clients are refused: no server has the volume's key",
-                            "it is encrypted, and master key '%s' (%s) is in no server's file"
+                            "it is encrypted, and no server's key file contains master key '%s' (%s)"
                                     .formatted(master.name(), master.print()),
-                            "Nothing is lost while that master key exists somewhere.",
-                            "Put it into the file that servers name with --master-key, and reload"
-                                    + " them.");
+                            "No data is lost as long as a copy of that master key exists.",
+                            "Add it to the servers' --master-key file, and reload the servers.");
             case Cause.NoPlace() ->
                     new Finding(
                             extents.worst,
-                            "a mirror has no place" + where,
-                            "no other living server has a device with room for it",
-                            "It is made as soon as there is a place.",
-                            "Add a server or a device, or create room.");
+                            "a mirror cannot be placed" + where,
+                            "no other live server has a device with enough free space",
+                            "The mirror is created as soon as space is available.",
+                            "Add a server or a device, or free some space.");
         };
     }
 
     private String startAgain(ServerId server, boolean stopped) {
         if (stopped) {
-            return "Start " + server + " again. " + lastResort();
+            return "Restart " + server + ". " + lastResort();
         }
         return fewest == 0
-                ? "Clients wait for others: it lacks writes."
-                : "Start " + server + " again: it copies only what changed.";
+                ? "Restarting it does not unblock I/O: its mirror is stale."
+                : "Restart " + server + ". Only the blocks that changed are resynced.";
     }
 
     private static String mend(ServerId server, boolean replaced) {
         return replaced
-                ? "Another disk is in its place already. 'ashlar settings --repair-after' has"
-                        + " mirrors made anew sooner."
-                : "Look into the log of "
+                ? "The disk has already been replaced. To rebuild its mirrors sooner, lower 'ashlar"
+                      + " settings --repair-after'."
+                : "Check the log of "
                         + server
-                        + ", mend or replace the disk, and start the server again.";
+                        + ", repair or replace the disk, and restart the server.";
     }
 
     private static String missing(ServerId server, boolean stopped) {
         return stopped
-                ? "clients wait: the last acknowledged writes are on " + server
-                : "the mirror on " + server + " is out of reach";
+                ? "I/O is blocked: the last acknowledged writes are on " + server
+                : "the mirror on " + server + " is unreachable";
     }
 
     private static String waits() {
-        return "The volume waits: an older copy never serves by itself.";
+        return "The volume waits: a stale mirror is never promoted automatically.";
     }
 
     private static String lastResort() {
-        return "If it is lost for ever: " + LAST_RESORT;
+        return "If it is permanently lost, " + LAST_RESORT;
     }
 
     /** Whether a mirror there was made because another is to go. */
@@ -348,7 +347,7 @@ public final class VolumeDiagnosis {
 
     private String replaced(ServerId gone) {
         if (isRetiring(gone)) {
-            return "A new mirror on another server takes its place; it is being copied.";
+            return "A replacement mirror is being built on another server.";
         }
         boolean elsewhere =
                 cluster.servers().keySet().stream()
@@ -356,8 +355,9 @@ public final class VolumeDiagnosis {
                         .anyMatch(server -> !holdsAll(server));
         String after = Count.duration(cluster.settings().repairAfter());
         return elsewhere
-                ? "If this lasts for " + after + ", the mirror is made anew on another server."
-                : "No other server could take the mirror: each has one already.";
+                ? "If this lasts " + after + ", the mirror is rebuilt on another server."
+                : "The mirror cannot be rebuilt elsewhere: every other live server already has"
+                      + " one.";
     }
 
     private boolean holdsAll(ServerId server) {
@@ -377,7 +377,8 @@ public final class VolumeDiagnosis {
                 .holder()
                 .map(Holder::server)
                 .filter(cluster::alive)
-                .map(holder -> holder + " copies to " + target + " what it lacks." + left())
-                .orElse("A server with a mirror in sync takes the volume over and copies.");
+                .map(holder ->
+                        holder + " is copying the missing blocks to " + target + "." + left())
+                .orElse("A server with an in-sync mirror will take over the volume and resync it.");
     }
 }

@@ -33,7 +33,7 @@ public record CheckReport(
                 findings.stream()
                         .map(finding -> "%s: %s%n".formatted(finding.volume(), finding.text()))
                         .collect(Collectors.joining());
-        return "%sThe tables of %d volumes fit together. %d of %d devices compared, %d mirrors: %s."
+        return "%sThe mapping tables of %d volumes are consistent. %d of %d devices compared, %d mirrors: %s."
                 .formatted(
                         found,
                         volumes,
@@ -41,7 +41,7 @@ public record CheckReport(
                         devices,
                         mirrorsCompared,
                         findings.isEmpty()
-                                ? "nothing disagrees"
+                                ? "no mismatches"
                                 : "%d findings".formatted(findings.size()));
     }
 }

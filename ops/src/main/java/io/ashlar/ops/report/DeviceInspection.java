@@ -87,7 +87,7 @@ public record DeviceInspection(
                                 cluster,
                                 new ByteSize(capacity),
                                 new ByteSize(free),
-                                clean ? "in order" : failed ? "failed" : "not in order",
+                                clean ? "cleanly" : failed ? "failed" : "uncleanly",
                                 (nextRecord - 1) + " (" + syncedThrough + " synced)");
         TextTable table =
                 new TextTable(

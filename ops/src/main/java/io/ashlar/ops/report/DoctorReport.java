@@ -15,7 +15,7 @@ public record DoctorReport(List<String> checked, List<Warning> problems) impleme
     @Override
     public String text() {
         return problems.isEmpty()
-                ? "nothing found; looked at " + String.join(", ", checked)
+                ? "no problems found; checked " + String.join(", ", checked)
                 : problems.stream().map(Warning::message).collect(Collectors.joining("\n"));
     }
 }

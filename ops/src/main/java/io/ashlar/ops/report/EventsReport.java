@@ -63,7 +63,7 @@ public record EventsReport(List<Event> events) implements Report {
                     "snapshot %s@%s was not taken: %s"
                             .formatted(row.volume(), row.other(), row.text());
             case SNAPSHOT_GAVE_WAY ->
-                    "scheduled snapshot %s@%s was deleted: device %s gets full"
+                    "scheduled snapshot %s@%s was deleted: device %s is nearly full"
                             .formatted(row.volume(), row.other(), row.text());
             case SCHEDULE_FAILED ->
                     "a scheduled snapshot of volume %s was not taken: %s"
@@ -84,30 +84,29 @@ public record EventsReport(List<Event> events) implements Report {
             case VOLUME_TAKEN_OVER ->
                     row.server() + " took over volume " + row.volume() + " from " + row.other();
             case MIRROR_LEFT ->
-                    "volume " + row.volume() + " goes on without its mirror on " + row.server();
+                    "volume " + row.volume() + " continues without its mirror on " + row.server();
             case MIRROR_RETURNED ->
                     "the mirror of volume " + row.volume() + " on " + row.server() + " is in sync";
-            case WRITES_LOST ->
-                    "volume " + row.volume() + " went on without writes that were not flushed";
+            case WRITES_LOST -> "volume " + row.volume() + " may have lost unflushed writes";
             case OVERRIDDEN ->
-                    "volume %s goes on with an older mirror, on %s, by an operator's word (%s)"
+                    "volume %s continues with the stale mirror on %s after an operator's override (%s)"
                             .formatted(row.volume(), row.server(), row.text());
             case SERVER_JOINED -> row.server() + " joined the cluster";
             case SERVER_RESTARTED -> row.server() + " was restarted";
-            case SERVER_GONE -> row.server() + " is gone";
+            case SERVER_GONE -> row.server() + " is down";
             case SERVER_RETURNED -> row.server() + " is back";
-            case SERVER_DRAINING -> row.server() + " is to be drained";
+            case SERVER_DRAINING -> row.server() + " is being drained";
             case SERVER_UNDRAINED -> row.server() + " may hold mirrors again";
             case SERVER_REMOVED -> row.server() + " was removed";
             case DEVICE_ADDED -> device + " was added";
             case DEVICE_FAILED -> device + " failed";
-            case DEVICE_RETURNED -> device + " is well again";
+            case DEVICE_RETURNED -> device + " is online again";
             case DEVICE_ROLLED_BACK ->
                     "%s was rolled back to an older state: %d of its mirrors are not trusted"
                             .formatted(device, row.count());
             case DEVICE_REMOVED -> device + " was removed";
             case SETTINGS_CHANGED -> "the cluster's settings were changed";
-            case UNKNOWN -> "something that only a later version can tell";
+            case UNKNOWN -> "an event that this version does not know";
         };
     }
 
@@ -121,7 +120,7 @@ public record EventsReport(List<Event> events) implements Report {
     @Override
     public String text() {
         return events.isEmpty()
-                ? "nothing has happened that is remembered"
+                ? "no events are recorded"
                 : events.stream().map(Event::text).collect(Collectors.joining("\n"));
     }
 }

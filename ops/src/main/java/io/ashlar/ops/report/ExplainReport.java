@@ -24,12 +24,12 @@ public record ExplainReport(List<Explanation> explanations, long more) implement
     @Override
     public String text() {
         if (explanations.isEmpty()) {
-            return "all is well: every volume has its mirrors in sync, every server is alive";
+            return "the cluster is healthy: all mirrors are in sync and all servers are alive";
         }
         StringJoiner text = new StringJoiner("\n\n");
         explanations.forEach(one -> text.add(text(one)));
         if (more > 0) {
-            text.add("%d more volumes are short of mirrors: 'ashlar volume list'".formatted(more));
+            text.add("%d more volumes are degraded; see 'ashlar volume list'".formatted(more));
         }
         return text.toString();
     }

@@ -66,7 +66,7 @@ public record ExportReport(
         badBlocks.forEach(bad -> text.append(VerifyReport.line(bad)).append(", left out\n"));
         if (!missingExtents.isEmpty()) {
             text.append(
-                    "extents %s are not on this device: export them from others with --add\n"
+                    "extents %s are not on this device: export them from other devices with --add\n"
                             .formatted(missingExtents));
         }
         for (MissingOrigin origin : missingOrigins) {
@@ -80,14 +80,20 @@ public record ExportReport(
         }
         if (originUnknown) {
             text.append(
-                    "warning: an earlier version wrote the label, which does not say whether the volume is a clone; if it is, its inherited blocks are zeros in the image\n");
+                    "warning: an earlier version wrote the label, which does not say whether the"
+                        + " volume is a clone; if it is, its inherited blocks are zeros in the"
+                        + " image\n");
         }
         if (originUnverified) {
             text.append(
-                    "the clone was labelled during an upgrade, without the position of its origin's snapshot: the inherited blocks may come from an abandoned attempt at that snapshot\n");
+                    "the clone was labelled during an upgrade, without the position of its origin's"
+                        + " snapshot: the inherited blocks may come from an abandoned attempt at"
+                        + " that snapshot\n");
         }
         if (behind) {
-            text.append("not in sync when it was left: another mirror may hold newer writes\n");
+            text.append(
+                    "this mirror was not in sync when the device was last used: another mirror may"
+                        + " hold newer writes\n");
         }
         return text.append(
                         "exported mirrors %s to %s (%s)"

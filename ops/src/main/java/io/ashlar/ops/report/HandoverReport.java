@@ -15,7 +15,7 @@ public record HandoverReport(String volume, String from, String to, long epoch, 
     @Override
     public String text() {
         if (from.equals(to)) {
-            return "%s is at %s already, in epoch %d".formatted(volume, to, epoch);
+            return "%s is already served by %s, in epoch %d".formatted(volume, to, epoch);
         }
         return "%s handed over from %s to %s in epoch %d after %.2f s"
                 .formatted(volume, from, to, epoch, seconds);

@@ -29,7 +29,7 @@ public final class Json {
         try {
             return mapper.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a report that has no JSON form: " + value, e);
+            throw new IllegalStateException("cannot serialize the report as JSON: " + value, e);
         }
     }
 }

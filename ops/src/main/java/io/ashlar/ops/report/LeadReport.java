@@ -20,8 +20,9 @@ public record LeadReport(String leader, double seconds, List<Warning> problems) 
     @Override
     public String text() {
         return (seconds == 0
-                        ? leader + " led already"
-                        : "%s leads; questions waited %.2f s at most".formatted(leader, seconds))
+                        ? leader + " is already the leader"
+                        : "%s is the leader; queries waited at most %.2f s"
+                                .formatted(leader, seconds))
                 + Warning.text(problems);
     }
 }

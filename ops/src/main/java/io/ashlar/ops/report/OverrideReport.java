@@ -40,7 +40,7 @@ public record OverrideReport(
         }
 
         private String then() {
-            return goesOn ? "goes on" : inSync ? "abandoned" : "copied to";
+            return goesOn ? "kept" : inSync ? "abandoned" : "resynced";
         }
     }
 
@@ -77,21 +77,21 @@ public record OverrideReport(
     private String whatIsLost() {
         return """
         Only %s may hold the last acknowledged writes, flushed ones too.
-        Whatever mirror %d lacks of them is lost. If it was being brought back when it was cut off,
-        its blocks are of different times; 'ashlar device inspect' on its device, with its server
-        stopped, shows how many are stale.
-        Every client is told by an error on its next flush; file systems have to be checked.
-        Make sure that who is abandoned is off and reaches no client.
-        Nothing was changed. Add --accept-loss to go on.\
+        Any of those writes that mirror %d lacks will be lost. If its resync was interrupted, its
+        blocks are from different points in time. To count the stale blocks, stop its server and
+        run 'ashlar device inspect' on its device.
+        Every client gets an error on its next flush, and file systems must be checked.
+        Make sure that the abandoned servers are off and cannot reach any client.
+        Nothing was changed. Add --accept-loss to proceed.\
         """
                 .formatted(abandoned(), mirror);
     }
 
     private String whatWasDone() {
         return """
-        Extent %d goes on with mirror %d; abandoned: %s.
-        Wait until 'ashlar volume show %s' names a coordinator and no override waits before you
-        start an abandoned server again: its copy is then overwritten.\
+        Extent %d continues with mirror %d; abandoned: %s.
+        Do not restart an abandoned server until 'ashlar volume show %s' shows a coordinator and
+        no pending override. The server's mirror is then overwritten.\
         """
                 .formatted(extent, mirror, abandoned(), volume);
     }

@@ -40,7 +40,7 @@ public record RebuildReport(
                                     : acceptable
                                             ? ": --accept %d or --leave-out %d"
                                                     .formatted(volume, volume)
-                                            : " cannot come back: --leave-out " + volume,
+                                            : " cannot be recovered: --leave-out " + volume,
                             reasons.stream()
                                     .map(reason -> "  " + reason)
                                     .collect(Collectors.joining(System.lineSeparator())));
@@ -59,26 +59,28 @@ public record RebuildReport(
         if (devicesOpen) {
             text.append(
                     """
-                    Is a device of the cluster missing here? It may have later writes of any volume.
-                      --all-devices: none is
+                    Is any device of the cluster missing? It could hold later writes of any volume.
+                      --all-devices: no device is missing
                       --missing-devices: some are lost; decide for each volume
-                      --accept-all: all volumes come back as these devices have them
+                      --accept-all: recover all volumes as they are on these devices
 
                     """);
         }
-        return text.append("%d volumes with %d mirrors come back.%n".formatted(volumes, mirrors))
+        return text.append(
+                        "%d volumes with %d mirrors can be recovered.%n"
+                                .formatted(volumes, mirrors))
                 .append(end())
                 .toString();
     }
 
     private String end() {
         if (!written.isEmpty()) {
-            return "The tables are in %s; 'ashlar metadata import' makes a peer of them."
+            return "The tables are in %s; 'ashlar metadata import' creates a metadata peer from them."
                     .formatted(written);
         }
         return open()
-                ? "Nothing is written before all of this is decided. What is left out is deleted"
-                        + " from the devices when their servers start."
+                ? "Nothing is written until every question is decided. Volumes that are left out"
+                      + " are deleted from the devices when their servers start."
                 : "--out FILE writes the tables.";
     }
 }

@@ -18,7 +18,7 @@ public record RekeyReport(String masterKey, List<String> volumes) implements Rep
     @Override
     public String text() {
         return volumes.isEmpty()
-                ? "no volume's key is wrapped by another one than master key " + masterKey
+                ? "all volume keys are already wrapped by master key " + masterKey
                 : "master key %s now wraps the key%s of %s"
                         .formatted(
                                 masterKey,

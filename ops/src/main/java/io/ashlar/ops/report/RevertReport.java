@@ -11,7 +11,7 @@ public record RevertReport(String snapshot, long bytes, String before) implement
 
     @Override
     public String text() {
-        return "reverted to %s: %,d bytes had changed; what was there is in %s"
+        return "reverted to %s: %,d bytes had changed; the previous content is in %s"
                 .formatted(snapshot, bytes, before);
     }
 }

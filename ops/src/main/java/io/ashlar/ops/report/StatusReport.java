@@ -88,7 +88,7 @@ public record StatusReport(
                         repairAfterSeconds,
                         copyBytesPerSecond == 0
                                 ? "without a cluster limit"
-                                : "at most " + new ByteSize(copyBytesPerSecond) + "/s in all",
+                                : "at most " + new ByteSize(copyBytesPerSecond) + "/s in total",
                         Warning.text(problems));
     }
 }

@@ -19,7 +19,9 @@ public record SurvivorReport(String id, String address, long term, long index, b
                         term,
                         index,
                         alone
-                                ? "it goes on alone: start it, then the others with empty directories"
-                                : "what the others had beyond it would be lost; --accept-loss does it");
+                                ? "it is now the only member: start it, then start the other peers"
+                                      + " with empty directories"
+                                : "any later entries on the other peers would be lost; add"
+                                      + " --accept-loss to proceed");
     }
 }

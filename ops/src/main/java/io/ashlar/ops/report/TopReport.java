@@ -76,7 +76,7 @@ public record TopReport(List<Volume> volumes) implements Report {
     @Override
     public String text() {
         if (volumes.isEmpty()) {
-            return "no client reads or writes";
+            return "no client I/O";
         }
         TextTable table =
                 new TextTable(

@@ -35,11 +35,11 @@ public record VerifyReport(DeviceInspection device, List<String> damagedCopies, 
         StringBuilder text = new StringBuilder(device.text()).append("\n\n");
         if (cut()) {
             text.append(
-                    "records up to %d were synced, the log is whole up to %d only\n"
+                    "records up to %d were synced, but the log is intact only up to %d\n"
                             .formatted(device.syncedThrough(), device.nextRecord() - 1));
         }
         damagedCopies.forEach(
-                name -> text.append("one copy of " + name + " is damaged or behind\n"));
+                name -> text.append("one copy of " + name + " is damaged or out of date\n"));
         badBlocks.forEach(bad -> text.append(line(bad)).append('\n'));
         long blocks =
                 device.mirrors().stream().mapToLong(DeviceInspection.Mirror::dataBlocks).sum();

@@ -124,10 +124,10 @@ public record VolumeReport(
         private String text() {
             List<String> all = new ArrayList<>();
             if (iops > 0) {
-                all.add(iops + " requests a second");
+                all.add(iops + " requests per second");
             }
             if (bytesPerSecond > 0) {
-                all.add(new ByteSize(bytesPerSecond) + " a second");
+                all.add(new ByteSize(bytesPerSecond) + " per second");
             }
             return String.join(", ", all)
                     + (burstSeconds > 0 ? "; bursts of " + burstSeconds + " s" : "");
@@ -405,7 +405,7 @@ public record VolumeReport(
                 any = true;
                 table.row(
                         e.id,
-                        d.waits ? "waits" : d.epoch,
+                        d.waits ? "pending" : d.epoch,
                         list(d.kept),
                         list(d.abandoned),
                         d.at,

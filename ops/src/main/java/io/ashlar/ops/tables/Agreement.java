@@ -91,7 +91,7 @@ public final class Agreement {
                 .filter(cluster -> !cluster.value().equals(inventory.cluster()))
                 .ifPresent(cluster -> {
                     throw Inventory.refused(
-                            "the devices belong to cluster %s, and the tables are of cluster %s"
+                            "the devices belong to cluster %s, but the tables belong to cluster %s"
                                     .formatted(inventory.cluster(), cluster));
                 });
         for (ServerWords server : servers) {
@@ -99,7 +99,7 @@ public final class Agreement {
                 DeviceId id = new DeviceId(device.id());
                 devices.put(id, device);
                 if (tables.devices().get(id).isEmpty()) {
-                    add(device.path(), "the tables do not know this device");
+                    add(device.path(), "this device is not in the tables");
                 }
             }
         }
@@ -124,7 +124,7 @@ public final class Agreement {
             if (extent.inSync().contains(at.mirror()) && !extent.history().isEmpty()) {
                 add(
                         volume.name(),
-                        "mirror %s counts as in sync and is not on %s, where the tables have it"
+                        "mirror %s is recorded as in sync but is not on %s, where the tables place it"
                                 .formatted(at.mirror(), device.orElseThrow().path()));
             }
             return;
@@ -134,7 +134,7 @@ public final class Agreement {
         if (!there.device().id().equals(at.device().value())) {
             add(
                     volume.name(),
-                    "mirror %s is on %s, and not on device %s, where the tables have it"
+                    "mirror %s is on %s, but the tables place it on device %s"
                             .formatted(at.mirror(), there, at.device()));
         }
         compare(volume, extent, at.mirror(), there);
@@ -146,17 +146,17 @@ public final class Agreement {
         if (words.extent() != extent.id().value()) {
             add(
                     volume.name(),
-                    "mirror %s on %s is of extent %d, and not of %s"
+                    "mirror %s on %s belongs to extent %d, not to extent %s"
                             .formatted(id, there, words.extent(), extent.id()));
         } else if (words.accepted() > volume.lease().epoch()) {
             add(
                     volume.name(),
-                    "mirror %s on %s took part in epoch %d, and the tables end with %d: they are older than what it holds"
+                    "mirror %s on %s accepted epoch %d, but the tables end at epoch %d: the tables are older than the mirror"
                             .formatted(id, there, words.accepted(), volume.lease().epoch()));
         } else if (words.stale() > 0 && extent.inSync().contains(id)) {
             add(
                     volume.name(),
-                    "mirror %s on %s counts as in sync and lacks %d blocks"
+                    "mirror %s on %s is recorded as in sync but lacks %d blocks"
                             .formatted(id, there, words.stale()));
         }
     }
@@ -179,7 +179,7 @@ public final class Agreement {
                     && !endsAt(words.last(), last, extent)) {
                 add(
                         words.volumeName(),
-                        "mirror %d on %s counts as in sync and ends before mirror %d on %s: after a power cut that may be, else the tables are older"
+                        "mirror %d on %s is recorded as in sync but ends before mirror %d on %s: this can happen after a power cut; otherwise the tables are out of date"
                                 .formatted(
                                         words.id(),
                                         found,
@@ -200,7 +200,7 @@ public final class Agreement {
         MirrorWords words = found.mirror();
         add(
                 words.volumeName(),
-                "no table has mirror %d of volume %d, which is on %s: %s"
+                "mirror %d of volume %d is on %s but not in the tables: %s"
                         .formatted(
                                 words.id(),
                                 words.volume(),

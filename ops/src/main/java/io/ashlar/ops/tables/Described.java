@@ -39,7 +39,7 @@ record Described(Map<String, Long> daysBefore) {
                 .filter(daysBefore::containsKey)
                 .sorted()
                 .map(server ->
-                        "server '%s' was described %d days before the last one: what it wrote since is not known here"
+                        "server '%s' was described %d days before the most recent description: any writes since then are not included"
                                 .formatted(server, daysBefore.get(server)))
                 .toList();
     }

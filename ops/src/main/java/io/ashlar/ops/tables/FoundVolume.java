@@ -99,7 +99,7 @@ record FoundVolume(
         }
         places.forEach((index, there) ->
                 flaws.add(
-                        "%s has an extent at %d, behind its end"
+                        "%s has an extent at index %d, beyond the end of the volume"
                                 .formatted(there.values().iterator().next().getFirst(), index)));
         // A device that a version without encryption has opened forgets the key.
         Optional<WrappedKey> key =
@@ -109,7 +109,7 @@ record FoundVolume(
                         .max(Comparator.comparingLong(MirrorWords::accepted))
                         .map(mirror -> WrappedKey.parse(mirror.key()));
         if (keys(mirrors) > 1) {
-            flaws.add("its devices disagree by which key it is encrypted");
+            flaws.add("its devices disagree about its encryption key");
         }
         return new FoundVolume(id, newest.volumeName(), bytes, extentBytes, extents, key, flaws);
     }
@@ -133,7 +133,7 @@ record FoundVolume(
     }
 
     private static String disagree(int index, Collection<List<Found>> extents) {
-        return "its devices disagree which extent is at %d: %s"
+        return "its devices disagree about which extent is at index %d: %s"
                 .formatted(
                         index,
                         extents.stream()

@@ -58,7 +58,7 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
                 Optional.ofNullable(devices.put(device.id(), place))
                         .ifPresent(other -> {
                             throw refused(
-                                    "%s and %s are one device, %s: one is a copy; describe the servers without it, and never start a server with it"
+                                    "%s and %s are the same device, %s: one is a copy; describe the servers without it, and never start a server with it"
                                             .formatted(other, place, device.id()));
                         });
                 for (MirrorWords mirror : device.mirrors()) {
@@ -66,7 +66,7 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
                     Optional.ofNullable(mirrors.put(mirror.id(), found))
                             .ifPresent(other -> {
                                 throw refused(
-                                        "mirror %d of volume '%s' is on %s and on %s: describe the servers without the device that is wrong"
+                                        "mirror %d of volume '%s' is on %s and on %s: describe the servers without the wrong device"
                                                 .formatted(
                                                         mirror.id(),
                                                         mirror.volumeName(),
@@ -88,7 +88,7 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
         if (!cluster.equals(first.cluster())) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
-                    "%s belongs to cluster %s, and server '%s' to cluster %s: leave out what is of another cluster"
+                    "%s belongs to cluster %s, and server '%s' to cluster %s: leave out the servers and devices of other clusters"
                             .formatted(what, cluster, first.server(), first.cluster()));
         }
     }

@@ -45,11 +45,11 @@ import java.util.TreeMap;
  */
 public final class Rebuild {
 
-    private static final String LATER_WRITES = "a device is missing that may have later writes";
+    private static final String LATER_WRITES = "a missing device may hold later writes";
 
     private static final String MAYBE_CLONE =
-            "it may be a clone, for a snapshot is older, or may be on a missing device: what it"
-                    + " never changed itself would read as zeros";
+            "it may be a clone, because an older snapshot exists or may be on a missing device: any"
+                + " inherited blocks would read as zeros";
 
     private static final HostPort NOWHERE = new HostPort("0.0.0.0", 0);
 
@@ -205,7 +205,7 @@ public final class Rebuild {
             if (owners.containsKey(name)) {
                 name = "%s.%d".formatted(name, id);
                 reasons.add(
-                        "volume %d, which is newer, has the same name: this one would come back as '%s'"
+                        "volume %d, which is newer, has the same name: this one would be recovered as '%s'"
                                 .formatted(owners.get(volume.name()), name));
             }
             boolean acceptable = volume.flaws().isEmpty();
@@ -237,9 +237,9 @@ public final class Rebuild {
                     throw new StorageException(
                             ErrorCode.INVALID,
                             inventory.volumes().containsKey(id)
-                                    ? "nothing speaks against volume %d: it comes back"
+                                    ? "volume %d needs no decision: it will be recovered"
                                             .formatted(id)
-                                    : "no device here knows a volume %d".formatted(id));
+                                    : "none of these devices has a volume %d".formatted(id));
                 }
             }
         }

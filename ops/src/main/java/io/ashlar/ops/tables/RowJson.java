@@ -63,7 +63,7 @@ final class RowJson {
                     Optional.ofNullable(row.getDescriptorForType().findFieldByName(given.getKey()))
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
-                                            "this version knows no '%s' there"
+                                            "this version does not know the field '%s'"
                                                     .formatted(given.getKey())));
             if (field.isRepeated()) {
                 check(given.getValue().isArray(), "[...]", given.getValue());
@@ -92,7 +92,8 @@ final class RowJson {
                     Optional.ofNullable(field.getEnumType().findValueByName(text(json)))
                             .orElseThrow(() ->
                                     new IllegalArgumentException(
-                                            "this version knows no %s".formatted(json)));
+                                            "this version does not know the value %s"
+                                                    .formatted(json)));
             case LONG -> {
                 check(json.canConvertToLong() && json.isIntegralNumber(), "a number", json);
                 yield json.longValue();
@@ -107,19 +108,19 @@ final class RowJson {
             }
             case STRING -> text(json);
             case FLOAT, DOUBLE, BYTE_STRING ->
-                    throw new IllegalArgumentException("no row has a " + field.getJavaType());
+                    throw new IllegalArgumentException(
+                            "unsupported field type " + field.getJavaType());
         };
     }
 
     private static String text(JsonNode json) {
-        check(json.isTextual(), "a text", json);
+        check(json.isTextual(), "a string", json);
         return json.textValue();
     }
 
     private static void check(boolean fits, String wanted, JsonNode found) {
         if (!fits) {
-            throw new IllegalArgumentException(
-                    "%s is needed where there is %s".formatted(wanted, found));
+            throw new IllegalArgumentException("expected %s but found %s".formatted(wanted, found));
         }
     }
 }

@@ -178,7 +178,7 @@ public final class Survey {
         } catch (JacksonException e) {
             throw new StorageException(
                     ErrorCode.CORRUPT,
-                    "%s is no whole description of a server: 'ashlar device describe' writes them (%s)"
+                    "%s is not a complete server description from 'ashlar device describe' (%s)"
                             .formatted(file, e.getOriginalMessage()),
                     e);
         } catch (IOException e) {

@@ -126,7 +126,7 @@ public final class TableText {
             if (json.get().has("end")) {
                 check(file, json.get().get("end"));
                 if (lines.readLine() != null) {
-                    throw corrupt(file, "goes on behind its end");
+                    throw corrupt(file, "has data after its end marker");
                 }
                 return;
             }
@@ -136,7 +136,7 @@ public final class TableText {
         throw corrupt(
                 file,
                 (line.isPresent()
-                                ? "was changed, or cut short, in line "
+                                ? "was changed or cut short in line "
                                 : "was cut short after line ")
                         + (rows + (line.isPresent() ? 2 : 1)));
     }
@@ -146,12 +146,14 @@ public final class TableText {
         if (!head.path("format").asText().equals(FORMAT)) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    file + " holds no tables: 'ashlar metadata export' and 'rebuild' write them");
+                    file
+                            + " holds no tables: use a file written by 'ashlar metadata export' or"
+                            + " 'ashlar metadata rebuild'");
         }
         if (head.path("version").asInt() != VERSION) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
-                    "%s has version %s, this one reads %d: take the version that wrote it"
+                    "%s has format version %s, but this program reads version %d: use the Ashlar version that wrote it"
                             .formatted(file, head.path("version"), VERSION));
         }
     }
@@ -168,20 +170,21 @@ public final class TableText {
         try {
             return TableRowCodec.decode(RowJson.into(Rows.TableRow.newBuilder(), json).build());
         } catch (IllegalArgumentException e) {
-            throw corrupt(file, "has no row in line %d: %s".formatted(rows + 1, e.getMessage()));
+            throw corrupt(
+                    file, "has an invalid row in line %d: %s".formatted(rows + 1, e.getMessage()));
         }
     }
 
     private void check(Path file, JsonNode end) {
         String found = HexFormat.of().formatHex(digest.digest());
         if (end.path("rows").asLong() != rows || !end.path("sha256").asText().equals(found)) {
-            throw corrupt(file, "was changed: its checksum is of other lines");
+            throw corrupt(file, "was changed: the checksum does not match");
         }
     }
 
     private static StorageException corrupt(Path file, String what) {
         return new StorageException(
-                ErrorCode.CORRUPT, "%s %s; nothing of it is used".formatted(file, what));
+                ErrorCode.CORRUPT, "%s %s; the whole file is rejected".formatted(file, what));
     }
 
     private static StorageException unreadable(Path file, IOException e) {

@@ -51,7 +51,7 @@ record Verdict(
                         .filter(mirror -> mirror.activated() == epoch)
                         .anyMatch(mirror -> !agree(mirror, witness));
         if (split) {
-            doubts.add("its mirrors disagree who was in sync in epoch %d".formatted(epoch));
+            doubts.add("its mirrors disagree about the in-sync set of epoch %d".formatted(epoch));
         }
         List<MirrorWords> able =
                 mirrors.stream().filter(mirror -> mirror.accepted() >= epoch).toList();
@@ -82,14 +82,14 @@ record Verdict(
 
     private static Optional<String> missing(MirrorWords witness, List<MirrorWords> mirrors) {
         if (witness.inSync().isEmpty()) {
-            return Optional.of("none of its mirrors here ever heard who is in sync");
+            return Optional.of("none of the mirrors found has a record of the in-sync set");
         }
         Set<Long> missing = new HashSet<>(witness.inSync());
         mirrors.forEach(mirror -> missing.remove(mirror.id()));
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "on none of these devices is mirror %s, which was in sync when the extent was last activated"
+                        "mirror %s was in sync when the extent was last activated, but is on none of these devices"
                                 .formatted(
                                         missing.stream()
                                                 .sorted()
@@ -100,14 +100,14 @@ record Verdict(
     /** A mirror that is being brought back gets new writes, too: from one that has them all. */
     private static Optional<String> unfinished(List<MirrorWords> able, List<MirrorWords> whole) {
         if (whole.isEmpty()) {
-            return Optional.of("each of its mirrors here lacks blocks that it had yet to copy");
+            return Optional.of("every mirror found has an unfinished resync");
         }
         Position furthest = furthest(whole).getFirst().last();
         return able.stream()
                 .filter(mirror -> mirror.last().compareTo(furthest) > 0)
                 .findFirst()
                 .map(mirror ->
-                        "mirror %d, which lacks blocks that it had yet to copy, has later writes than any whole one here"
+                        "mirror %d has an unfinished resync, but has later writes than any complete mirror found"
                                 .formatted(mirror.id()));
     }
 

@@ -93,7 +93,7 @@ public final class Tool {
         /** The exit code as a failure. */
         public StorageException failure(String program) {
             return new StorageException(
-                    ErrorCode.IO, program + " ended with " + code + ": " + output.strip());
+                    ErrorCode.IO, program + " exited with code " + code + ": " + output.strip());
         }
     }
 

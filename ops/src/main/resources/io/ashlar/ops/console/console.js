@@ -22,10 +22,10 @@ const drawSummary = whenChanged((volumes, servers, troubles) => {
   const parts = [];
   if (waiting) parts.push(`${count(waiting, 'volume')} unavailable`);
   if (degraded) parts.push(waiting ? `${degraded} degraded` : `${count(degraded, 'volume')} degraded`);
-  if (gone) parts.push(`${count(gone, 'server')} gone`);
+  if (gone) parts.push(`${count(gone, 'server')} down`);
   const full = servers.flatMap((server) => server.devices).filter(isFull).length;
   if (full) parts.push(`${count(full, 'device')} full`);
-  const all = parts.join(', ') || (troubles ? 'Every volume has all its copies' : 'All is well');
+  const all = parts.join(', ') || (troubles ? 'All volumes have full redundancy' : 'The cluster is healthy');
   summary.textContent = all;
   document.title = parts.length ? `${summary.textContent} · Ashlar` : 'Ashlar';
 });
@@ -72,7 +72,7 @@ const drawVolumes = whenChanged(showVolumes);
 
 const drawGroup = whenChanged((status) => {
   document.getElementById('group').textContent =
-    `Cluster ${status.cluster.slice(0, 8)}, ${count(status.peers.length, 'metadata peer')}, ${status.leader} leads`;
+    `Cluster ${status.cluster.slice(0, 8)}, ${count(status.peers.length, 'metadata peer')}, leader ${status.leader}`;
 });
 
 /** What all clients together do now. */
@@ -80,13 +80,13 @@ const drawTraffic = whenChanged(({ volumes }) => {
   const sum = (key) => volumes.reduce((all, volume) => all + volume[key], 0);
   const requests = sum('reads') + sum('writes');
   document.getElementById('traffic').textContent = requests
-    ? `${count(requests, 'request')} a second: ${bytes(sum('readBytes'))} read, ${bytes(sum('writtenBytes'))} written`
-    : 'No client reads or writes';
+    ? `${count(requests, 'request')} per second: ${bytes(sum('readBytes'))} read, ${bytes(sum('writtenBytes'))} written`
+    : 'No client I/O';
 });
 
 /** What is on the page stays there when nobody answers; this says how old it is. */
 function warn(why, atMillis) {
-  const since = atMillis ? ` What follows is of ${new Date(atMillis).toLocaleTimeString()}.` : '';
+  const since = atMillis ? ` Showing data from ${new Date(atMillis).toLocaleTimeString()}.` : '';
   const text = why ? `${why}.${since}` : '';
   if (stale.textContent !== text) stale.textContent = text;
   stale.hidden = !why;

@@ -34,7 +34,7 @@ function row(server, device, index) {
 
 function state(server, span) {
   const gone = server.state !== 'alive';
-  const word = gone ? 'gone' : server.draining ? 'draining' : 'alive';
+  const word = gone ? 'down' : server.draining ? 'draining' : 'alive';
   return element(`td.${gone ? 'degraded' : server.draining ? 'notice' : 'healthy'}`, span, word);
 }
 

@@ -71,7 +71,7 @@ function draw() {
     : count(volumes.length, 'volume');
   show(rows, ...found.slice(0, shown).flatMap(row));
   more.hidden = found.length <= shown;
-  more.textContent = `Show more of the other ${(found.length - shown).toLocaleString('en')}`;
+  more.textContent = `Show more (${(found.length - shown).toLocaleString('en')} hidden)`;
 }
 
 function text(volume) {
@@ -108,7 +108,7 @@ function copies({ mirrors, mirrorsReachable }) {
 }
 
 function detail() {
-  if (!open.detail) return [element('p.quiet', {}, 'Asking')];
+  if (!open.detail) return [element('p.quiet', {}, 'Loading')];
   const { volume, explanation } = open.detail;
   const findings = explanation.findings.map((finding) => element('p', {}, `${sentence(finding.what)}. ${finding.doing} ${finding.todo}`));
   const mirrors = volume.mirrors.slice(0, STEP).map((mirror) => element('tr', {},
@@ -135,8 +135,8 @@ function backups({ lastBackup, backupSchedules }) {
 }
 
 function mirrorState(mirror) {
-  if (mirror.serverState !== 'alive') return element('td.degraded', {}, 'out of reach');
-  return mirror.inSync ? element('td.healthy', {}, 'in sync') : element('td.notice', {}, 'catches up');
+  if (mirror.serverState !== 'alive') return element('td.degraded', {}, 'unreachable');
+  return mirror.inSync ? element('td.healthy', {}, 'in sync') : element('td.notice', {}, 'not in sync');
 }
 
 filter.addEventListener('input', () => {

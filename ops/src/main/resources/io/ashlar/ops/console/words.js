@@ -25,11 +25,11 @@ export const HEALTH = {
 };
 
 export const URGENCY = {
-  STOPPED: 'Clients wait',
+  STOPPED: 'I/O blocked',
   AT_RISK: 'At risk',
   DEGRADED: 'Degraded',
   NOTICE: 'Notice',
-  HEALTHY: 'Well',
+  HEALTHY: 'Healthy',
 };
 
 /** How long ago, in the unit that tells enough. */

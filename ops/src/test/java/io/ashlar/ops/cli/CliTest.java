@@ -376,7 +376,7 @@ class CliTest {
         assertEquals(0, run("events", "--volume", "db"));
         assertTrue(out.endsWith("  volume db was created, 1GiB\n"), out);
         assertEquals(0, run("events", "--last", "1"));
-        assertTrue(out.endsWith("  server-2 is gone\n"), out);
+        assertTrue(out.endsWith("  server-2 is down\n"), out);
         assertEquals(0, run("explain"));
         assertTrue(out.contains("since  "), out);
     }

@@ -108,7 +108,7 @@ class ExplanationTest {
     void ofAHealthyVolumeSaysWhatItCanLose() {
         assertEquals(Urgency.HEALTHY, volume().urgency());
         assertEquals(List.of(), volume().findings());
-        assertEquals("One more server may leave now, and the volume goes on.", volume().outlook());
+        assertEquals("The volume tolerates the failure of 1 more server.", volume().outlook());
     }
 
     @Test
@@ -127,7 +127,8 @@ class ExplanationTest {
         leaveTheSecondBehind();
         Finding finding = volume().findings().getFirst();
         assertEquals(
-                holderOf(0) + " copies to " + holderOf(1) + " what it lacks.", finding.doing());
+                holderOf(0) + " is copying the missing blocks to " + holderOf(1) + ".",
+                finding.doing());
     }
 
     @Test
@@ -148,10 +149,10 @@ class ExplanationTest {
                         extent.mirrors(),
                         List.of(extent.mirrors().get(1)),
                         Optional.of(new DeviceId(new UUID(4, free)))));
-        Finding missing = finding(gone + " is out of reach");
-        assertTrue(missing.doing().contains("takes its place"), missing.doing());
+        Finding missing = finding(gone + " is unreachable");
+        assertTrue(missing.doing().contains("A replacement mirror"), missing.doing());
         Finding fresh = finding(server(free) + " is not in sync");
-        assertTrue(fresh.why().contains("it is new there"), fresh.why());
+        assertTrue(fresh.why().contains("it is a new mirror"), fresh.why());
     }
 
     @Test
@@ -202,7 +203,7 @@ class ExplanationTest {
         expire(holderOf(0));
         assertEquals(Urgency.STOPPED, volume().urgency());
         Finding finding = volume().findings().getFirst();
-        assertTrue(finding.todo().contains("Start " + holderOf(0)), finding.todo());
+        assertTrue(finding.todo().contains("Restart " + holderOf(0)), finding.todo());
         assertTrue(finding.todo().contains("ashlar volume override"), finding.todo());
     }
 
@@ -217,7 +218,7 @@ class ExplanationTest {
         Finding waited = volume().findings().getFirst();
         assertTrue(waited.what().endsWith("are on " + holderOf(0)), waited.what());
         Finding stale = volume().findings().getLast();
-        assertTrue(stale.todo().startsWith("Clients wait for others"), stale.todo());
+        assertTrue(stale.todo().startsWith("Restarting it does not unblock I/O"), stale.todo());
     }
 
     @Test
@@ -228,7 +229,7 @@ class ExplanationTest {
         assertEquals(1, volume().findings().size());
         assertTrue(finding.what().contains(holderOf(0).name()), finding.what());
         assertTrue(finding.what().contains(holderOf(1).name()), finding.what());
-        assertTrue(finding.todo().startsWith("Start them again"), finding.todo());
+        assertTrue(finding.todo().startsWith("Restart them"), finding.todo());
     }
 
     /** All mirrors are in sync, and clients get ENOSPC. */
@@ -269,7 +270,7 @@ class ExplanationTest {
                                         new DeviceId(new UUID(4, 44)), "/disk" + number, GIB))));
         Finding finding = volume().findings().getFirst();
         assertTrue(finding.why().contains("has failed"), finding.why());
-        assertTrue(finding.todo().startsWith("Another disk is in its place"), finding.todo());
+        assertTrue(finding.todo().startsWith("The disk has already been replaced"), finding.todo());
     }
 
     @Test
@@ -278,7 +279,7 @@ class ExplanationTest {
         Explanation one = ServerDiagnosis.of(holderOf(0), cluster(), List.of(view()));
         assertTrue(one.outlook().contains("db would stop"), one.outlook());
         Explanation other = ServerDiagnosis.of(holderOf(1), cluster(), List.of(view()));
-        assertTrue(other.outlook().endsWith("go on."), other.outlook());
+        assertTrue(other.outlook().endsWith("stay available."), other.outlook());
     }
 
     @Test
@@ -297,7 +298,10 @@ class ExplanationTest {
         assertEquals(
                 List.of("server " + gone), troubles.stream().map(Explanation::subject).toList());
         assertEquals(
-                List.of(gone + " is gone: db has one copy left; log has a copy less"),
+                List.of(
+                        gone
+                                + " is down: db has only one usable mirror; log has reduced"
+                                + " redundancy"),
                 troubles.getFirst().findings().stream().map(Finding::what).toList());
         assertEquals(Urgency.AT_RISK, troubles.getFirst().urgency());
     }
@@ -311,6 +315,6 @@ class ExplanationTest {
                         .orElseThrow();
         Explanation one = ServerDiagnosis.of(third, cluster(), List.of(view()));
         assertEquals(Urgency.HEALTHY, one.urgency());
-        assertEquals("No volume has a mirror on it: it may leave.", one.outlook());
+        assertEquals("It holds no mirrors and can be stopped safely.", one.outlook());
     }
 }

@@ -47,23 +47,23 @@ class ConsoleIT {
         try (Browser browser = Browser.start(400, 900);
                 Program console = cluster.daemon("console", "--listen", "127.0.0.1:0")) {
             browser.open(address(console));
-            awaitText(browser, "#summary", "All is well");
+            awaitText(browser, "#summary", "The cluster is healthy");
 
             cluster.kill("server-2");
-            awaitText(browser, "#summary", "1 volume degraded, 1 server gone");
+            awaitText(browser, "#summary", "1 volume degraded, 1 server down");
             String troubles = browser.text("#troubles");
-            assertTrue(troubles.contains("server-2 is gone: db has a copy less"), troubles);
-            assertTrue(troubles.contains("Start server-2 again"), troubles);
+            assertTrue(troubles.contains("server-2 is down: db has reduced redundancy"), troubles);
+            assertTrue(troubles.contains("Restart server-2."), troubles);
 
             // '/' leads to the filter, Tab from there to the volume's name, Enter opens it.
             browser.type("/db\t" + ENTER);
-            awaitText(browser, ".detail", "out of reach");
+            awaitText(browser, ".detail", "unreachable");
             assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt());
             browser.picture(PICTURES.resolve("narrow.png"));
             assertEquals(List.of(), browser.complaints());
 
             cluster.restart("server-2");
-            awaitText(browser, "#summary", "All is well");
+            awaitText(browser, "#summary", "The cluster is healthy");
         }
     }
 

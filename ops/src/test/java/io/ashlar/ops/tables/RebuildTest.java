@@ -419,7 +419,7 @@ class RebuildTest {
 
         refused(ErrorCode.WRONG_CLUSTER, "/other", with(servers, foreign));
         refused(ErrorCode.INVALID, "mirror 500 of volume 'db'", with(servers, copy));
-        refused(ErrorCode.INVALID, "one device", with(servers, own));
+        refused(ErrorCode.INVALID, "the same device", with(servers, own));
         servers.add(servers.getFirst());
         refused(ErrorCode.INVALID, "server 'server-0' is described twice", servers);
         refused(ErrorCode.INVALID, "no server", List.of());
