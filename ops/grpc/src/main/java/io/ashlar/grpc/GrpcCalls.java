@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** What gRPC's own library does, over Linux' unix sockets. Found as a service. */
+/** Implements {@link Rpc} with grpc-java over Linux Unix domain sockets. Loaded as a service. */
 public final class GrpcCalls implements Rpc {
 
     /** For the service loader. */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Messages as they are: what they mean is known to who answers. */
+/** A marshaller that passes messages as raw bytes, leaving their decoding to the service. */
 enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
     AS_THEY_ARE;
 

@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** A connection to a socket. */
+/** A gRPC client for blocking unary calls over a Unix domain socket. */
 final class UnixClient implements Rpc.Client {
 
     private final EventLoopGroup loop = GrpcCalls.loop();
@@ -32,7 +32,9 @@ final class UnixClient implements Rpc.Client {
                         .eventLoopGroup(loop)
                         .overrideAuthority("localhost")
                         .usePlaintext()
-                        .withOption(ChannelOption.SO_KEEPALIVE, null) // its default, for TCP
+                        .withOption(
+                                ChannelOption.SO_KEEPALIVE,
+                                null) // unset this default, which is for TCP
                         .build();
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A socket that answers. */
+/** A gRPC server on a Unix domain socket. Each call runs on a virtual thread. */
 final class UnixServer implements Rpc.Server {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnixServer.class);
@@ -59,7 +59,7 @@ final class UnixServer implements Rpc.Server {
         return new UnixServer(loop, threads, server);
     }
 
-    /** Which methods there are is known to the service. */
+    /** Routes every method name to the service, which rejects unknown ones. */
     private static final class AnyMethod extends HandlerRegistry {
 
         private final Rpc.Service service;

@@ -23,10 +23,11 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Adds copies that follow Prometheus' conventions of the metrics whose released names do not. The
- * JMX exporter's rules can neither make a histogram nor give an attribute two names.
+ * For metrics whose released names violate Prometheus' conventions, adds copies with conventional
+ * names. The JMX exporter's rules can neither create a histogram nor give an attribute two names.
  *
- * <p>A copy needs a stem of its own: in OpenMetrics, {@code x} and {@code x_total} are one family.
+ * <p>A copy needs a different base name, because OpenMetrics treats {@code x} and {@code x_total}
+ * as one family.
  */
 final class ConventionalNames {
 
@@ -106,7 +107,7 @@ final class ConventionalNames {
         return histogram.build();
     }
 
-    /** The client library wants each bucket's own count. */
+    /** Converts cumulative counts to the per-bucket counts that the client library expects. */
     private static ClassicHistogramBuckets separate(SortedMap<Double, Long> cumulative) {
         ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
         long below = 0;

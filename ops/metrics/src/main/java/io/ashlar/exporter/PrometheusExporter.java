@@ -14,7 +14,10 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.management.MalformedObjectNameException;
 
-/** Answers {@code GET /metrics} with what {@code exporter.yaml} makes of the process's MBeans. */
+/**
+ * Serves {@code GET /metrics} by applying the rules of {@code exporter.yaml} to the process's
+ * MBeans.
+ */
 public final class PrometheusExporter implements Exporter {
 
     private static final String RULES = "exporter.yaml";
@@ -47,7 +50,9 @@ public final class PrometheusExporter implements Exporter {
         PrometheusRegistry _ = collectors();
     }
 
-    /** Made at their first use: reading the rules would delay a daemon's start. */
+    /**
+     * Creates the collectors on first use, because parsing the rules would delay a daemon's start.
+     */
     private synchronized PrometheusRegistry collectors() {
         if (collectors.isEmpty()) {
             PrometheusRegistry made = new PrometheusRegistry();

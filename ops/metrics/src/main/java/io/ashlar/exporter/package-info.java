@@ -1,6 +1,6 @@
 /**
- * Prometheus' JMX exporter as a part of the process: an agent would keep the JVM from using its
- * start-up cache. What it answers is the same.
+ * Embeds Prometheus' JMX exporter in the daemon's process. Its output is the same as the Java
+ * agent's, but an agent would prevent the JVM from using its start-up cache.
  */
 @NullMarked
 package io.ashlar.exporter;

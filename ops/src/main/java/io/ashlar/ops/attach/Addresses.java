@@ -12,14 +12,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Where clients reach a volume. */
+/** Lists the NBD addresses at which clients can reach a volume. */
 public final class Addresses {
 
     private Addresses() {}
 
     /**
-     * The NBD addresses of all servers that are alive, that of the one that serves the volume
-     * first.
+     * The NBD addresses of all live servers, with the volume's coordinator first.
      *
      * @throws StorageException {@code UNAVAILABLE} if no server is alive
      */
@@ -27,7 +26,7 @@ public final class Addresses {
         return of(view.volume().lease().holder().map(Holder::server), servers);
     }
 
-    /** The same for a volume that this server serves, if one does. */
+    /** The NBD addresses of all live servers, with the given coordinator first. */
     public static List<HostPort> of(Optional<ServerId> coordinator, List<ServerRow> servers) {
         List<HostPort> addresses =
                 servers.stream()

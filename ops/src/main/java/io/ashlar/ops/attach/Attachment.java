@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A volume that is attached to a device of the kernel's NBD driver, and what keeps it so. One
- * thread.
+ * Attaches a volume to a device of the kernel's NBD driver, and replaces failed connections. Not
+ * thread-safe.
  *
- * <p>The device outlives this process: the driver serves it over the connections that it has. Only
- * when one of them dies does somebody have to give it another; a second process that is told to
- * attach the same volume to the same device takes that over.
+ * <p>The device outlives this process, because the driver keeps using its connections. A process is
+ * needed only to replace a connection that fails. A later process takes over that job by attaching
+ * the same volume to the same device.
  */
 public final class Attachment implements AutoCloseable {
 
@@ -29,20 +29,20 @@ public final class Attachment implements AutoCloseable {
     private static final int EBUSY = -16;
 
     /**
-     * What is wanted.
+     * The parameters of an attachment.
      *
-     * @param volume its name
-     * @param device where it appears
-     * @param links connections to the server, 1 to 16
-     * @param requestLimit after which a request that has no answer is sent again over another
-     *     connection; whole seconds, at least one
-     * @param deadLimit for which the device waits while no server answers, before its requests
-     *     fail; whole seconds
+     * @param volume the export name
+     * @param device the device to attach it to
+     * @param links the number of connections, 1 to 16
+     * @param requestLimit the timeout after which the driver resends a request on another
+     *     connection; whole seconds, at least 5
+     * @param deadLimit how long requests wait while no server is reachable before they fail; whole
+     *     seconds
      */
     public record Wish(
             String volume, NbdDevice device, int links, Duration requestLimit, Duration deadLimit) {
 
-        /** A server drops a client that it cannot reach within 4.5 s (NbdLimits, silence). */
+        /** A server drops an unreachable client within 4.5 s (see NbdLimits). */
         private static final Duration SERVERS_KNOW = Duration.ofSeconds(5);
 
         /** Checks the bounds. */
@@ -63,7 +63,10 @@ public final class Attachment implements AutoCloseable {
             }
         }
 
-        /** The driver keeps it: a volume that was made again under its name has another. */
+        /**
+         * The backend identifier that the driver stores. It includes the volume id, so it differs
+         * for a volume that was recreated under the same name.
+         */
         private String identity(NbdHandshake.Export export) {
             return "ashlar:" + volume + export.volume().map(id -> ":" + id).orElse("");
         }
@@ -99,17 +102,18 @@ public final class Attachment implements AutoCloseable {
         Collections.rotate(known, -known.indexOf(first));
         this.keeper = new LinkKeeper(wish.links(), known, wish.requestLimit(), System.nanoTime());
         if (takenOver) {
-            // Nobody counted while nobody was here.
+            // Connections may have failed while no process was monitoring the device.
             keeper.died(wish.links());
         }
     }
 
     /**
-     * Attaches a volume, or takes over a device to which it is attached already.
+     * Attaches a volume, or takes over a device to which it is already attached.
      *
-     * @param servers addresses of servers, the best first; asked again when none of them answers
-     * @throws StorageException {@code IN_USE} if the device has something else, {@code UNAVAILABLE}
-     *     if no server serves the volume or the driver is not loaded
+     * @param servers supplies server addresses in order of preference; called again when none of
+     *     them answers
+     * @throws StorageException {@code IN_USE} if the device has another backend, {@code
+     *     UNAVAILABLE} if no server serves the volume or the driver is not loaded
      */
     public static Attachment make(Wish wish, Supplier<List<HostPort>> servers) {
         NbdDriver driver = NbdDriver.open();
@@ -122,15 +126,15 @@ public final class Attachment implements AutoCloseable {
     }
 
     /**
-     * Returns when a server serves an export.
+     * Returns once one of the servers has completed a handshake for the export.
      *
-     * @throws StorageException {@code UNAVAILABLE} with what each server says if none does
+     * @throws StorageException {@code UNAVAILABLE}, with each server's error, if none does
      */
     public static void awaitServed(List<HostPort> servers, String export) {
         ServerLink.first(servers, export).close();
     }
 
-    /** Returns whether the device was attached before. */
+    /** Hands the connections to the driver. Returns whether the device was already attached. */
     private boolean connect(List<ServerLink> links) {
         ServerLink one = links.getFirst();
         if (wish.links() > 1 && (one.export().flags() & CAN_MULTI_CONN) == 0) {
@@ -158,22 +162,22 @@ public final class Attachment implements AutoCloseable {
         return true;
     }
 
-    /** The server that was attached to first. */
+    /** The server of the initial connections. */
     public HostPort server() {
         return first;
     }
 
-    /** The size of the volume. */
+    /** The size of the volume in bytes. */
     public long bytes() {
         return attached.bytes();
     }
 
-    /** Whether the device was attached to this volume before. */
+    /** Whether the device was already attached to this volume. */
     public boolean takenOver() {
         return takenOver;
     }
 
-    /** Replaces connections that die; returns when the device has been detached. */
+    /** Replaces failed connections until the device is detached. */
     public void keep() {
         boolean attached = true;
         while (attached) {
@@ -187,7 +191,7 @@ public final class Attachment implements AutoCloseable {
         }
     }
 
-    /** Returns whether a connection died. */
+    /** Waits for dead-link notifications. Returns whether a connection failed. */
     private boolean listen(Duration time) {
         int dead = driver.awaitDeadLinks(wish.device(), time);
         if (dead > 0) {
@@ -197,7 +201,7 @@ public final class Attachment implements AutoCloseable {
         return dead > 0;
     }
 
-    /** Returns whether the device is attached still. */
+    /** Returns whether the device is still attached. */
     private boolean offer(HostPort server) {
         try (ServerLink link = ServerLink.open(server, wish.volume())) {
             return offer(server, link);
@@ -211,7 +215,7 @@ public final class Attachment implements AutoCloseable {
         }
     }
 
-    /** Returns whether the device is attached still. */
+    /** Returns whether the device is still attached. */
     private boolean resize() {
         keeper.resized();
         if (driver.resize(wish.device(), wish.terms(attached)) != NbdDriver.Answer.DONE) {
@@ -237,7 +241,8 @@ public final class Attachment implements AutoCloseable {
         if (answer != NbdDriver.Answer.DONE) {
             return false;
         }
-        // All that died of one cause before the first success: they go the same way.
+        // Count all failures from the same cause before recording the first success, so that all
+        // replacements go to the same server.
         listen(Duration.ZERO);
         if (link.taken()) {
             LOG.info("{} goes on over a new connection to {}", wish.device(), server);
@@ -249,8 +254,8 @@ public final class Attachment implements AutoCloseable {
     }
 
     /**
-     * Whether a device is attached. One that was detached keeps its identity while somebody has it
-     * open, and fails all requests.
+     * Whether a device is attached. A device that was detached while open keeps its identifier but
+     * fails all requests; for such a device this returns false.
      */
     public static boolean living(NbdDevice device) {
         try (NbdDriver driver = NbdDriver.open()) {
@@ -259,10 +264,11 @@ public final class Attachment implements AutoCloseable {
     }
 
     /**
-     * Detaches a device, whoever attached it.
+     * Detaches a device, no matter which process attached it.
      *
-     * @param evenInUse although somebody has mounted it; what was not synced is lost then
-     * @throws StorageException {@code NOT_FOUND} if nothing is attached, {@code IN_USE}
+     * @param evenInUse whether to detach a mounted device, which loses its unsynced writes
+     * @throws StorageException {@code NOT_FOUND} if nothing is attached, {@code IN_USE} if it is
+     *     mounted
      */
     public static void end(NbdDevice device, boolean evenInUse) {
         try (NbdDriver driver = NbdDriver.open()) {
@@ -280,7 +286,7 @@ public final class Attachment implements AutoCloseable {
         }
     }
 
-    /** The device stays attached. */
+    /** Closes the netlink sockets. The device stays attached. */
     @Override
     public void close() {
         driver.close();

@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class Attributes {
 
-    /** Marks an attribute that has attributes as its payload. */
+    /** Flag of an attribute whose payload consists of further attributes. */
     private static final int NESTED = 1 << 15;
 
     private static final int TYPE_MASK = (1 << 14) - 1;
@@ -41,7 +41,7 @@ final class Attributes {
         return with(type, order(Long.BYTES).putLong(value));
     }
 
-    /** A text, with the zero that ends it. */
+    /** Adds a NUL-terminated string. */
     Attributes with(int type, String value) {
         byte[] text = value.getBytes(StandardCharsets.UTF_8);
         return with(type, order(text.length + 1).put(text).put((byte) 0));
@@ -58,9 +58,9 @@ final class Attributes {
     }
 
     /**
-     * Reads all that is left of a buffer in the machine's byte order.
+     * Parses the remaining bytes of a buffer, which must be in native byte order.
      *
-     * @throws IllegalArgumentException if a length is wrong
+     * @throws IllegalArgumentException if a length is invalid
      */
     static Attributes parse(ByteBuffer in) {
         List<Attribute> found = new ArrayList<>();
@@ -96,12 +96,12 @@ final class Attributes {
                         text.substring(0, text.indexOf(0) < 0 ? text.length() : text.indexOf(0)));
     }
 
-    /** The attributes inside the first one of a type; none if there is none. */
+    /** The attributes nested in the first attribute of a type; empty if there is none. */
     Attributes nested(int type) {
         return find(type).map(Attributes::parse).orElse(NONE);
     }
 
-    /** The attributes inside each one, whatever its type: a list has its indices as types. */
+    /** The nested attributes of every attribute. Netlink lists use the index as the type. */
     List<Attributes> each() {
         return all.stream().map(one -> parse(fresh(one.payload()))).toList();
     }

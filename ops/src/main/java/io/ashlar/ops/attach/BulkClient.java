@@ -10,16 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A client for many requests at once, each asked by a thread that waits for its answer. When its
- * server is gone it attaches at the next, and asks again what was not answered. Thread-safe.
- * Failures are {@link StorageException}s.
+ * An NBD client for bulk transfers, such as backups. Many threads may each have one blocking
+ * request in flight. If the connection fails, the client connects to the next server and resends
+ * unanswered requests. Thread-safe. Failures are {@link StorageException}s.
  */
 public final class BulkClient implements AutoCloseable {
 
-    /** Of one context, how a range begins. */
+    /** A block status descriptor: a run of bytes with the same flags in one metadata context. */
     public record Run(long length, int flags) {}
 
-    /** So many connections may break under one request. */
+    /** The maximum number of connections on which one request is tried. */
     private static final int ATTEMPTS = 5;
 
     private final BulkExport export;
@@ -37,10 +37,10 @@ public final class BulkClient implements AutoCloseable {
     }
 
     /**
-     * Attaches at the first server that serves it.
+     * Connects to the first server that serves the export.
      *
-     * @param contexts metadata contexts, in the order in which {@link #status} answers
-     * @throws StorageException with what each server says if none serves
+     * @param contexts NBD metadata contexts, in the order in which {@link #status} returns them
+     * @throws StorageException with each server's error if none serves it
      */
     public static BulkClient attach(BulkExport export, List<String> contexts) {
         return new BulkClient(export, contexts);
@@ -74,7 +74,7 @@ public final class BulkClient implements AutoCloseable {
                         .formatted(export.name(), String.join("; ", failures)));
     }
 
-    /** The first thread that comes does it for all. */
+    /** Replaces a broken connection. The first thread to arrive does this for all threads. */
     private synchronized void reconnect() {
         if (over.isEmpty() && connection.broken()) {
             servers.remove(connection.server());
@@ -95,7 +95,7 @@ public final class BulkClient implements AutoCloseable {
             try {
                 return request.apply(connection);
             } catch (StorageException e) {
-                // An error that a server answers has another code.
+                // Only a connection failure is UNAVAILABLE; error replies have other codes.
                 if (e.code() != ErrorCode.UNAVAILABLE || attempt == ATTEMPTS) {
                     throw e;
                 }
@@ -111,15 +111,15 @@ public final class BulkClient implements AutoCloseable {
         });
     }
 
-    /** The size of what is attached. */
+    /** The size of the export in bytes. */
     public long bytes() {
         return connection.bytes();
     }
 
     /**
-     * Makes every write durable by itself (FUA), so that no flush is sent. Call it before the first
-     * write. It is for a volume with an unreported loss: a flush would fail because of writes that
-     * other clients lost, and would count as having told those clients (P5).
+     * Sends every write with FUA, so that no flush is needed. Call it before the first write. Use
+     * it for a volume with an unreported loss of unflushed writes: a flush would fail because of
+     * writes that other clients lost, and would count as having reported the loss to them (P5).
      */
     public void writeThrough() {
         writeThrough = true;
@@ -135,14 +135,14 @@ public final class BulkClient implements AutoCloseable {
         tell(at -> at.write(offset, data, from, count, writeThrough));
     }
 
-    /** Zeros a range and gives its space back. */
+    /** Zeros a range and frees its space. */
     public void zero(long offset, long length) {
         tell(at -> at.zero(offset, length, writeThrough));
     }
 
     /**
-     * Makes durable what was written. Never asked twice: a lost answer may have told of a loss
-     * (P5).
+     * Makes all completed writes durable. A flush is never resent, because the lost reply may have
+     * reported lost writes (P5).
      */
     public void flush() {
         if (!writeThrough) {
@@ -151,12 +151,15 @@ public final class BulkClient implements AutoCloseable {
         }
     }
 
-    /** How a range, at most 2 GiB, begins in each context; at least one run each. */
+    /**
+     * The block status of a range of at most 2 GiB. Each context has at least one run; the runs may
+     * cover only the start of the range.
+     */
     public List<List<Run>> status(long offset, int length) {
         return ask(at -> at.status(offset, length));
     }
 
-    /** Ends the connection; what is under way fails. */
+    /** Closes the connection. Requests in flight fail. */
     @Override
     public synchronized void close() {
         over = Optional.of(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));

@@ -20,12 +20,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * One connection with many requests at once: each is asked by a thread that waits for its answer.
- * Thread-safe. Failures are {@link StorageException}s.
+ * One NBD connection with many requests in flight. Each calling thread blocks until its reply
+ * arrives, and a virtual thread reads the replies. Thread-safe. Failures are {@link
+ * StorageException}s.
  */
 final class BulkConnection implements AutoCloseable {
 
-    /** The longest read or write. */
+    /** The maximum length of a read or write. */
     private static final int MOST_BYTES = 32 << 20;
 
     private static final int REQUEST = 0x25609513;
@@ -58,7 +59,7 @@ final class BulkConnection implements AutoCloseable {
     private volatile long heardAt = System.nanoTime();
     private volatile Optional<StorageException> broken = Optional.empty();
 
-    /** What is asked for, and what has arrived of it. */
+    /** A request in flight, with the reply chunks received so far. */
     private static final class Request {
 
         private final long offset;
@@ -121,12 +122,12 @@ final class BulkConnection implements AutoCloseable {
         return server;
     }
 
-    /** Whether nothing is answered here any more. */
+    /** Whether the connection has failed or was closed. */
     boolean broken() {
         return broken.isPresent();
     }
 
-    /** The size of what is attached. */
+    /** The size of the export in bytes. */
     long bytes() {
         return export.bytes();
     }
@@ -142,7 +143,7 @@ final class BulkConnection implements AutoCloseable {
         ask(WRITE, fua, count, new Request(offset, new byte[0]), data, from, count);
     }
 
-    /** Zeros a range and gives its space back. */
+    /** Zeros a range and frees its space. */
     void zero(long offset, long length, boolean fua) {
         long at = offset;
         while (at < offset + length) {
@@ -152,12 +153,12 @@ final class BulkConnection implements AutoCloseable {
         }
     }
 
-    /** Makes durable what was written. */
+    /** Makes all completed writes durable. */
     void flush() {
         ask(FLUSH, false, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
     }
 
-    /** How a range, at most 2 GiB, begins in each context; at least one run each. */
+    /** The block status of a range of at most 2 GiB, with at least one run per context. */
     List<List<Run>> status(long offset, int length) {
         Request request = new Request(offset, new byte[0]);
         Map<Integer, List<Run>> runs =
@@ -209,7 +210,7 @@ final class BulkConnection implements AutoCloseable {
         }
     }
 
-    /** A server that is frozen, or whose machine is gone, closes nothing. */
+    /** Starts a request's timeout. A frozen or powered-off server does not close its sockets. */
     private void watch(Request request, long nanos) {
         var _ =
                 request.answer
@@ -225,7 +226,7 @@ final class BulkConnection implements AutoCloseable {
     private void overdue(Request request) {
         long left = heardAt + patience.toNanos() - System.nanoTime();
         if (left > 0) {
-            watch(request, left); // others are answered: it is only slow
+            watch(request, left); // other replies arrive, so the server is only slow
         } else {
             wire.reset();
             breakOff(failed("no answer within " + patience.toSeconds() + " s"));
@@ -291,7 +292,7 @@ final class BulkConnection implements AutoCloseable {
             wire.receive(request.data, at, length - 8);
         } else if (type == OFFSET_HOLE && length == 12) {
             ByteBuffer hole = ByteBuffer.wrap(wire.receive(12));
-            within(request, hole.getLong(), hole.getInt()); // the array has zeros already
+            within(request, hole.getLong(), hole.getInt()); // the array is already zeroed
         } else if (length < 0 || length > MOST_BYTES) {
             throw failed("the server sent an invalid reply length of " + length + " bytes");
         } else {
@@ -332,7 +333,7 @@ final class BulkConnection implements AutoCloseable {
         return new StorageException(ErrorCode.UNAVAILABLE, what);
     }
 
-    /** Ends the connection; what is under way fails. */
+    /** Closes the connection. Requests in flight fail. */
     @Override
     public void close() {
         sending.lock();
@@ -341,7 +342,7 @@ final class BulkConnection implements AutoCloseable {
                 wire.send(header(DISCONNECT, false, 0, 0, 0));
             }
         } catch (StorageException e) {
-            breakOff(e); // it is gone already
+            breakOff(e); // the connection has already failed
         } finally {
             sending.unlock();
         }

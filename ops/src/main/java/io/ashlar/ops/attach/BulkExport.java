@@ -7,11 +7,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A volume or snapshot, as a {@link BulkClient} finds it.
+ * The volume or snapshot that a {@link BulkClient} connects to.
  *
- * @param servers that may serve it, the best first
- * @param confirm run after each attachment; throws if the name has passed to something else
- * @param patience with a server that answers nothing, before it counts as gone
+ * @param servers the servers that may serve it, in order of preference
+ * @param confirm runs after each connect; throws if the name now refers to another volume or
+ *     snapshot
+ * @param patience the timeout after which a server that sends no replies counts as failed
  */
 public record BulkExport(
         List<HostPort> servers,
@@ -20,6 +21,9 @@ public record BulkExport(
         Runnable confirm,
         Duration patience) {
 
-    /** Longer than a server keeps a client for which it finds no way. */
+    /**
+     * The default timeout. It is longer than a server holds a client's requests while it cannot
+     * reach the volume.
+     */
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 }

@@ -3,12 +3,11 @@ package io.ashlar.ops.attach;
 import java.util.List;
 
 /**
- * What the kernel's NBD driver is told of a device, as attributes of its netlink family
- * (linux/nbd-netlink.h).
+ * Builds the netlink attributes of requests to the kernel's NBD driver (linux/nbd-netlink.h).
  *
- * <p>A connection in the place of a dead one travels without a size. The driver applies the size
- * first, and where that is another, Linux 6.9 and later waits for all requests under way: for
- * those, too, that wait for the connection in the same message.
+ * <p>A replacement connection is sent without a size. The driver applies the size first, and if it
+ * has changed, Linux 6.9 and later waits for all requests in flight. That would deadlock, because
+ * some of them wait for the connection in the same message.
  */
 final class DeviceRequests {
 
@@ -23,12 +22,12 @@ final class DeviceRequests {
     private static final int SOCK_ITEM = 1;
     private static final int SOCK_FD = 1;
 
-    /** As disks of qemu have it, so that a partition table means the same here and there. */
+    /** The same as qemu's disks, so that a partition table is valid with both clients. */
     private static final long SECTOR_BYTES = 512;
 
     private DeviceRequests() {}
 
-    /** A device that has no connection yet gets all it needs. */
+    /** Configures a device that has no connections yet. */
     static Attributes attach(NbdDevice device, Terms terms, List<Integer> sockets) {
         return connected(device, terms, sockets)
                 .with(SIZE_BYTES, terms.bytes())
@@ -36,17 +35,17 @@ final class DeviceRequests {
                 .with(SERVER_FLAGS, (long) terms.flags());
     }
 
-    /** A connection in the place of a dead one. */
+    /** Adds a connection that replaces a dead one. */
     static Attributes offer(NbdDevice device, Terms terms, int socket) {
         return connected(device, terms, List.of(socket));
     }
 
-    /** The size, once no request waits for a connection. */
+    /** Sets the size. Send it only when no request is waiting for a connection. */
     static Attributes resize(NbdDevice device, Terms terms) {
         return named(device, terms).with(SIZE_BYTES, terms.bytes());
     }
 
-    /** Nothing at all, which only a device that is attached can be told. */
+    /** An empty reconfiguration, which succeeds only on an attached device. */
     static Attributes nothing(NbdDevice device, String identity) {
         return Attributes.none().with(INDEX, device.index()).with(BACKEND_IDENTIFIER, identity);
     }

@@ -17,9 +17,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 
 /**
- * The calls of the C library that are needed for netlink and for sockets whose descriptors go to
- * the kernel; Linux only. As in the kernel, a negative result is an error number. A call that a
- * signal interrupts is made again.
+ * The C library calls for netlink and for sockets whose descriptors are passed to the kernel. Linux
+ * only. As in the kernel, a negative result is an error number. Calls are retried on EINTR.
  */
 final class Libc {
 
@@ -126,7 +125,7 @@ final class Libc {
                 });
     }
 
-    /** How many of the bytes were sent. */
+    /** Returns the number of bytes sent. */
     static int send(int socket, byte[] bytes, int flags) {
         return (int)
                 make((state, arena) ->
@@ -139,7 +138,7 @@ final class Libc {
                                         flags));
     }
 
-    /** How many bytes came; they are put into {@code into} up to its limit. */
+    /** Receives at most the remaining bytes of {@code into}, and returns their number. */
     static int receive(int socket, ByteBuffer into, int flags) {
         return (int)
                 make((state, arena) -> {
@@ -153,7 +152,7 @@ final class Libc {
                 });
     }
 
-    /** Waits for bytes to read; 0 if none came within the limit. */
+    /** Waits until the descriptor is readable; returns 0 on timeout. */
     static int pollReadable(int descriptor, int millis) {
         return (int)
                 make((state, arena) -> {
@@ -174,8 +173,8 @@ final class Libc {
         make((state, _) -> (int) CLOSE.invokeExact(state, descriptor));
     }
 
-    /** What the C library calls an error, which is given as a negative result. */
-    @SuppressWarnings("restricted") // the text is the C library's own and ends with a zero
+    /** The strerror text for a negative result. */
+    @SuppressWarnings("restricted") // the C library owns the text, which is NUL-terminated
     static String error(int result) {
         try {
             return ((MemorySegment) ERROR_TEXT.invokeExact(-result))
@@ -205,7 +204,7 @@ final class Libc {
         return plain(name, form, Linker.Option.captureCallState("errno"));
     }
 
-    @SuppressWarnings("restricted") // the forms are those of the Linux manual pages, section 2
+    @SuppressWarnings("restricted") // the signatures follow section 2 of the Linux manual
     private static MethodHandle plain(
             String name, FunctionDescriptor form, Linker.Option... options) {
         return LINKER.downcallHandle(LINKER.defaultLookup().findOrThrow(name), form, options);

@@ -8,16 +8,16 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Decides to which server the next connection goes, and when. Pure but for jitter; times are
- * readings of one monotonic clock in nanoseconds.
+ * Decides when to replace a device's failed connections, and which server to try. It does no I/O
+ * and is deterministic except for jitter. Times are nanoseconds of one monotonic clock.
  *
- * <p>When connections die, their server is the last to be tried again: if its process ended, any
- * other serves the volume at once. After each round without success it pauses: briefly while a
- * fail-over may be in progress, then with backoff.
+ * <p>The server whose connections failed is tried last: if its process has exited, any other server
+ * can serve the volume at once. After each unsuccessful round over all servers there is a pause,
+ * which is short while a failover may be in progress and then backs off.
  *
- * <p>Connections that were replaced may lead to a volume that has grown. The driver is told when
- * all are alive and it has had the time to send again what the dead ones owed: a change of size
- * waits for every request under way, and holds back all that come.
+ * <p>The volume may have grown when connections are replaced. The device is resized only when all
+ * connections are alive and the driver has had time to resend the requests of the dead ones,
+ * because a resize waits for all requests in flight and blocks new ones.
  */
 final class LinkKeeper {
 
@@ -27,27 +27,30 @@ final class LinkKeeper {
     /** Offer the driver a connection to this server. */
     record Offer(HostPort server) implements Step {}
 
-    /** Tell the driver the size that the servers say. */
+    /** Resize the device to the size that the servers report. */
     record Resize() implements Step {}
 
-    /** Nothing before this much time has passed, unless connections die. */
+    /** Wait for this long, or until a connection fails. */
     record Wait(Duration time) implements Step {}
 
-    /** With nothing to do, how long until the next question what to do. */
+    /** The poll interval while there is nothing to do. */
     static final Duration IDLE = Duration.ofSeconds(1);
 
-    /** After a round without success. */
+    /** The pause after an unsuccessful round. */
     static final Duration REST = Duration.ofMillis(250);
 
-    /** So many rounds in a row are followed by {@link #REST}: longer than a fail-over takes. */
+    /** Rounds with the short pause before backoff starts. They outlast a failover. */
     static final int QUICK_ROUNDS = 20;
 
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
 
-    /** The driver says that a connection died a moment before it would take another. */
+    /**
+     * Delay before a second offer: the driver reports a dead connection slightly before it accepts
+     * a replacement.
+     */
     static final Duration SECOND_LOOK = Duration.ofSeconds(1);
 
-    /** The driver looks once a second for requests that are over their time. */
+    /** The driver checks for timed-out requests once per second. */
     private static final Duration SLACK = Duration.ofSeconds(1);
 
     private final int links;
@@ -63,11 +66,12 @@ final class LinkKeeper {
     private long resizeNotBefore;
 
     /**
-     * With all connections alive.
+     * Starts with all connections alive.
      *
-     * @param links how many the device has
-     * @param servers the one that they lead to first
-     * @param requestLimit after which the driver sends a request again over another connection
+     * @param links the number of connections of the device
+     * @param servers all servers, with the connected one first
+     * @param requestLimit the timeout after which the driver resends a request on another
+     *     connection
      */
     LinkKeeper(int links, List<HostPort> servers, Duration requestLimit, long now) {
         this.links = links;
@@ -76,7 +80,7 @@ final class LinkKeeper {
         this.notBefore = now;
     }
 
-    /** So many connections died, or may have. */
+    /** Records that {@code count} connections have failed, or may have. */
     void died(int count) {
         if (dead == 0) {
             Collections.rotate(servers, -1);
@@ -98,12 +102,12 @@ final class LinkKeeper {
                 : new Offer(servers.getFirst());
     }
 
-    /** The driver has taken the offered connection. */
+    /** Records that the driver has accepted the offered connection. */
     void taken(long now) {
         dead--;
         failures = 0;
         if (dead == 0) {
-            // Servers that accept and then close are not to keep us busy.
+            // Avoid a busy loop with servers that accept a connection and then close it.
             notBefore = now + REST.toNanos();
             allAlive(now);
         }
@@ -113,12 +117,12 @@ final class LinkKeeper {
         resizeNotBefore = now + settling.toNanos();
     }
 
-    /** The driver knows the size. */
+    /** Records that the device has been resized. */
     void resized() {
         sizeUnsure = false;
     }
 
-    /** The driver needs no connection now. */
+    /** Records that the driver did not need the offered connection. */
     void notNeeded(long now) {
         if (looked) {
             dead = 0;
@@ -129,7 +133,7 @@ final class LinkKeeper {
         }
     }
 
-    /** No connection to the server that was to be offered. */
+    /** Records that connecting to the chosen server failed. */
     void failed(long now) {
         Collections.rotate(servers, -1);
         failures++;
@@ -138,12 +142,12 @@ final class LinkKeeper {
         }
     }
 
-    /** Whether the failure that was just told ended a round. */
+    /** Whether the last failure completed a round over all servers. */
     boolean roundFailed() {
         return failures > 0 && failures % servers.size() == 0;
     }
 
-    /** Other servers from now on, the best first; none changes nothing. */
+    /** Replaces the list of servers, in order of preference. An empty list is ignored. */
     void learn(List<HostPort> known) {
         if (!known.isEmpty()) {
             servers.clear();

@@ -19,7 +19,7 @@ public record NbdDevice(int index) {
     /**
      * Parses {@code /dev/nbdN} or {@code nbdN}.
      *
-     * @throws IllegalArgumentException naming the text
+     * @throws IllegalArgumentException if the text has another form
      */
     public static NbdDevice parse(String text) {
         Matcher matcher = FORM.matcher(text);
@@ -29,7 +29,7 @@ public record NbdDevice(int index) {
         return new NbdDevice(Integer.parseInt(matcher.group(1)));
     }
 
-    /** What was said to be attached here when it was; empty if nothing is. */
+    /** The backend identifier given when the device was attached; empty if nothing is attached. */
     public Optional<String> identity() {
         try {
             return Optional.of(

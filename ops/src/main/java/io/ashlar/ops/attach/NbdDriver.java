@@ -6,17 +6,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * The kernel's NBD driver, as its netlink family "nbd" lets it be told (linux/nbd-netlink.h). One
- * thread.
+ * Controls the kernel's NBD driver through its generic netlink family "nbd" (linux/nbd-netlink.h).
+ * Not thread-safe.
  */
 final class NbdDriver implements AutoCloseable {
 
-    /** How a request for a device ended. */
+    /** The result of a request for a device. */
     enum Answer {
         DONE,
-        /** The device has connections already. */
+        /** The device is already attached. */
         IN_USE,
-        /** The device has none, and is not to have any. */
+        /** The device is not attached. */
         NOT_ATTACHED
     }
 
@@ -38,7 +38,7 @@ final class NbdDriver implements AutoCloseable {
     private static final int DEVICE_INDEX = 1;
     private static final int DEVICE_CONNECTED = 2;
 
-    /** Connections of one device: more than a volume is quicker for. */
+    /** The maximum number of connections per device. More would not make a volume faster. */
     static final int MAX_LINKS = 16;
 
     private static final int EPERM = -1;
@@ -57,9 +57,9 @@ final class NbdDriver implements AutoCloseable {
     }
 
     /**
-     * Finds the driver and hears of dead connections from now on.
+     * Looks up the driver and subscribes to its dead-link notifications.
      *
-     * @throws StorageException {@code UNAVAILABLE} if it is not loaded
+     * @throws StorageException {@code UNAVAILABLE} if the driver is not loaded
      */
     static NbdDriver open() {
         Netlink requests = Netlink.open();
@@ -82,7 +82,7 @@ final class NbdDriver implements AutoCloseable {
         return new NbdDriver(requests, news, known.number(FAMILY_ID).orElseThrow());
     }
 
-    /** Attaches a device by connections that are past the handshake. */
+    /** Attaches a device, using sockets that have completed the NBD handshake. */
     Answer attach(NbdDevice device, Terms terms, List<Integer> sockets) {
         Attributes what = DeviceRequests.attach(device, terms, sockets);
         int error = requests.ask(family, CONNECT, what).error();
@@ -94,21 +94,21 @@ final class NbdDriver implements AutoCloseable {
     }
 
     /**
-     * Offers a connection in the place of a dead one. The driver says DONE, too, when none is dead;
-     * it does not take the socket then.
+     * Offers a replacement for a dead connection. The driver also answers DONE if no connection is
+     * dead, and then does not take the socket.
      */
     Answer offer(NbdDevice device, Terms terms, int socket) {
         return reconfigure(
                 DeviceRequests.offer(device, terms, socket), "add a connection to " + device);
     }
 
-    /** Tells a device its size. Returns when all that was under way has been answered. */
+    /** Resizes a device. Blocks until all requests in flight have completed. */
     Answer resize(NbdDevice device, Terms terms) {
         return reconfigure(DeviceRequests.resize(device, terms), "resize " + device);
     }
 
     /**
-     * Whether a device may have connections: unlike {@code attached}, not one that was detached.
+     * Whether a device is attached. Unlike {@code attached}, false for an open, detached device.
      */
     boolean living(NbdDevice device, String identity) {
         return reconfigure(DeviceRequests.nothing(device, identity), "query " + device)
@@ -124,7 +124,7 @@ final class NbdDriver implements AutoCloseable {
         return Answer.DONE;
     }
 
-    /** Takes all connections away; requests that wait fail. */
+    /** Disconnects a device. Waiting requests fail. */
     void detach(NbdDevice device) {
         check(
                 requests.ask(
@@ -135,7 +135,7 @@ final class NbdDriver implements AutoCloseable {
                 "detach " + device);
     }
 
-    /** Whether the device is attached; true, too, while somebody has a detached one still open. */
+    /** Whether the device is attached, or was detached but is still open. */
     boolean attached(NbdDevice device) {
         Netlink.Outcome outcome =
                 requests.ask(
@@ -151,9 +151,9 @@ final class NbdDriver implements AutoCloseable {
     }
 
     /**
-     * Waits until connections of a device die.
+     * Waits for dead-link notifications for a device, up to a timeout.
      *
-     * @return how many did, as far as has been heard; all that it may have, if news were lost
+     * @return the number of failed connections; at least the maximum if notifications were lost
      */
     int awaitDeadLinks(NbdDevice device, Duration limit) {
         int dead = 0;

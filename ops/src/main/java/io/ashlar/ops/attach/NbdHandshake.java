@@ -14,25 +14,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The client's side of the NBD handshake (doc/proto.md, fixed newstyle). The kernel's driver can go
- * on from {@link #begin} and {@link #go} only: the others change the replies.
+ * The client side of the fixed newstyle NBD handshake (doc/proto.md of the NBD project). A
+ * connection for the kernel's driver may use only {@link #begin} and {@link #go}, because the other
+ * options change the format of replies.
  */
 final class NbdHandshake {
 
     /**
-     * What a server serves.
+     * An export as the server describes it.
      *
-     * @param bytes the volume's size
-     * @param flags what can be done with it (NBD_FLAG_*)
-     * @param volume its id, which no other volume of the cluster ever has; empty if the server does
-     *     not say
+     * @param bytes the size of the volume
+     * @param flags the transmission flags (NBD_FLAG_*)
+     * @param volume the volume id, which is never reused in a cluster; empty if the server sends
+     *     none
      */
     record Export(long bytes, int flags, Optional<Long> volume) {
 
         /**
-         * What a server has under the same name now, if that can go on for this.
+         * Checks after a reconnect that the export is still the same volume, and returns it with
+         * its current size.
          *
-         * @throws StorageException {@code CONFLICT} if it is another volume, or has shrunk
+         * @throws StorageException {@code CONFLICT} if it is another volume or has shrunk
          */
         Export goOnAs(Export now, HostPort server, String name) {
             boolean other =
@@ -43,7 +45,7 @@ final class NbdHandshake {
                         "%s now serves another volume named '%s' (%s); the attached volume has %s"
                                 .formatted(server, name, now.text(), text()));
             }
-            // The driver was told once what it is.
+            // Keep the id, which is part of the identifier that the driver has stored.
             return new Export(now.bytes, now.flags, volume);
         }
 
@@ -104,7 +106,7 @@ final class NbdHandshake {
         this.wire = wire;
     }
 
-    /** Hears that this is a server of this protocol; servers say so at once. */
+    /** Reads the server's greeting, which is sent at once, and answers with the client flags. */
     void begin() {
         ByteBuffer greeting = ByteBuffer.wrap(wire.receive(GREETING_BYTES));
         int flags = greeting.getShort(16);
@@ -116,14 +118,14 @@ final class NbdHandshake {
         wire.send(ByteBuffer.allocate(4).putInt(flags & (FIXED_NEWSTYLE | NO_ZEROES)).array());
     }
 
-    /** The server will speak TLS from here on. */
+    /** Negotiates STARTTLS. The caller then performs the TLS handshake. */
     void startTls() {
         ask(STARTTLS, new byte[0]);
         if (reply(STARTTLS).kind != ACK) {
             throw new StorageException(
                     ErrorCode.INVALID,
                     "the server does not offer TLS to NBD clients; see --nbd-tls of 'ashlar"
-                        + " server'");
+                            + " server'");
         }
     }
 
@@ -141,8 +143,9 @@ final class NbdHandshake {
     /**
      * Selects metadata contexts of an export.
      *
-     * @return their ids, in order
-     * @throws StorageException {@code NOT_FOUND} naming the first that there is not
+     * @return their ids, in the same order
+     * @throws StorageException {@code NOT_FOUND} naming the first context that the server does not
+     *     offer
      */
     List<Integer> select(String export, List<String> contexts) {
         ByteArrayOutputStream data = new ByteArrayOutputStream();
@@ -205,7 +208,7 @@ final class NbdHandshake {
     }
 
     /**
-     * Asks for a volume. The answer may take as long as the takeover of its coordination.
+     * Opens a volume with NBD_OPT_GO. The reply may be delayed by a coordinator takeover.
      *
      * @throws StorageException with the server's reason if it refuses
      */

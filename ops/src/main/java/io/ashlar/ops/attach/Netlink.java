@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A socket of generic netlink. One thread. */
+/** A generic netlink socket. Not thread-safe. */
 final class Netlink implements AutoCloseable {
 
     private static final int AF_NETLINK = 16;
@@ -18,7 +18,7 @@ final class Netlink implements AutoCloseable {
     private static final int ADD_MEMBERSHIP = 1;
     private static final int ADDRESS_BYTES = 12;
 
-    /** More came than the socket holds. */
+    /** The receive buffer overflowed, so messages were lost. */
     private static final int ENOBUFS = -105;
 
     private static final int MESSAGE_BYTES = 64 << 10;
@@ -31,10 +31,10 @@ final class Netlink implements AutoCloseable {
     }
 
     /**
-     * What a request came to.
+     * The result of a request.
      *
      * @param error 0, or a negative error number
-     * @param answers without their end
+     * @param answers the replies, without the final acknowledgement
      */
     record Outcome(int error, List<NetlinkMessage.Generic> answers) {}
 
@@ -52,7 +52,7 @@ final class Netlink implements AutoCloseable {
         return new Netlink(socket);
     }
 
-    /** Hears from now on what the kernel tells the members of a group. */
+    /** Subscribes to a multicast group. */
     void join(int group) {
         byte[] value = ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(group).array();
         int joined = Libc.setOption(socket, SOL_NETLINK, ADD_MEMBERSHIP, value);
@@ -61,7 +61,7 @@ final class Netlink implements AutoCloseable {
         }
     }
 
-    /** Makes a request and waits for its end; the kernel always answers. */
+    /** Sends a request and waits for its acknowledgement, which the kernel always sends. */
     Outcome ask(int family, int command, Attributes attributes) {
         int asked = ++sequence;
         byte[] request = new NetlinkMessage.Generic(asked, family, command, attributes).request();
@@ -86,7 +86,7 @@ final class Netlink implements AutoCloseable {
         }
     }
 
-    /** Waits for news; empty if none came within the limit. */
+    /** Waits for notifications; returns an empty list on timeout. */
     List<NetlinkMessage> await(Duration limit) {
         int ready = Libc.pollReadable(socket, (int) limit.toMillis());
         if (ready < 0) {

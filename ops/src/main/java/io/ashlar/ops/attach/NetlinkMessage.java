@@ -5,39 +5,39 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What comes out of a generic netlink socket. */
+/** A message on a generic netlink socket. */
 sealed interface NetlinkMessage {
 
-    /** The type of answers that end a request. */
+    /** NLMSG_ERROR, the type of the acknowledgement that ends a request. */
     int ERROR = 2;
 
-    /** The least that any message has: the netlink header. */
+    /** The size of the netlink header. */
     int HEADER_BYTES = 16;
 
-    /** The header of generic netlink, after the other one. */
+    /** The size of the generic netlink header, which follows the netlink header. */
     int GENERIC_BYTES = 4;
 
-    /** Asks for an acknowledgement; an answer may come before it. */
+    /** NLM_F_REQUEST and NLM_F_ACK. Replies may precede the acknowledgement. */
     int REQUEST_WITH_ACK = 1 | 4;
 
     /**
-     * The end of a request.
+     * The acknowledgement that ends a request.
      *
-     * @param sequence of the request
+     * @param sequence the request's sequence number
      * @param error 0, or a negative error number
      */
     record Ended(int sequence, int error) implements NetlinkMessage {}
 
-    /** News for which the socket had no room. */
+    /** Stands for notifications that were dropped because the receive buffer was full. */
     record Lost() implements NetlinkMessage {}
 
     /**
-     * An answer, or news that nobody asked for.
+     * A request, reply or notification.
      *
-     * @param sequence of the request; 0 for news
-     * @param family the number that its kernel gave to the family
-     * @param command of the family
-     * @param attributes of the family
+     * @param sequence the request's sequence number; 0 for a notification
+     * @param family the id that the kernel assigned to the family
+     * @param command a command of the family
+     * @param attributes the command's arguments
      */
     record Generic(int sequence, int family, int command, Attributes attributes)
             implements NetlinkMessage {
@@ -51,7 +51,7 @@ sealed interface NetlinkMessage {
                     .putShort((short) family)
                     .putShort((short) REQUEST_WITH_ACK)
                     .putInt(sequence)
-                    .putInt(0) // the kernel knows from which socket it comes
+                    .putInt(0) // port id; the kernel knows the sender
                     .put((byte) command)
                     .put((byte) 1) // the version of the family
                     .putShort((short) 0)
@@ -61,9 +61,9 @@ sealed interface NetlinkMessage {
     }
 
     /**
-     * Reads what one call of recv gave.
+     * Parses the result of one recv call.
      *
-     * @throws IllegalArgumentException if a length is wrong
+     * @throws IllegalArgumentException if a length is invalid
      */
     static List<NetlinkMessage> parse(ByteBuffer in) {
         in.order(ByteOrder.nativeOrder());

@@ -6,8 +6,8 @@ import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
 
 /**
- * A client that asks for one thing at a time and waits for the answer: enough to have a server do
- * its work once. One thread.
+ * A minimal NBD client with one request in flight, used to exercise a server in the AOT training
+ * run and in tests. Not thread-safe.
  */
 public final class PlainClient implements AutoCloseable {
 
@@ -27,9 +27,9 @@ public final class PlainClient implements AutoCloseable {
     }
 
     /**
-     * Attaches.
+     * Connects to a volume.
      *
-     * @throws StorageException naming the server and what it does
+     * @throws StorageException naming the server and the error
      */
     public static PlainClient attach(HostPort server, String volume) {
         TcpSocket socket = ServerLink.open(server, volume).socket();
@@ -48,7 +48,7 @@ public final class PlainClient implements AutoCloseable {
         ask(WRITE, offset, data.length, data);
     }
 
-    /** Makes durable what was written. */
+    /** Makes all completed writes durable. */
     public void flush() {
         ask(FLUSH, 0, 0, new byte[0]);
     }

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A connection to a server, past the handshake and still ours. */
+/** A connection that has completed the NBD handshake and can be handed to the kernel. */
 final class ServerLink implements AutoCloseable {
 
-    /** A server that is alive accepts and greets at once. */
+    /** The timeout for connecting and for the greeting, which a live server sends at once. */
     static final Duration GREETING = Duration.ofSeconds(2);
 
-    /** It answers only when it serves: a takeover may have to run first. */
+    /** The timeout for opening a volume, which may have to wait for a takeover. */
     static final Duration TAKEOVER = Duration.ofSeconds(20);
 
     private final HostPort server;
@@ -27,9 +27,9 @@ final class ServerLink implements AutoCloseable {
     }
 
     /**
-     * Connects and asks for a volume.
+     * Connects to a server and opens a volume.
      *
-     * @throws StorageException naming the server and what it does
+     * @throws StorageException naming the server and the error
      */
     static ServerLink open(HostPort server, String volume) {
         try {
@@ -51,9 +51,9 @@ final class ServerLink implements AutoCloseable {
     }
 
     /**
-     * The first of some servers that serves a volume.
+     * Connects to the first of the servers that serves a volume.
      *
-     * @throws StorageException {@code UNAVAILABLE} with what each of them does if none does
+     * @throws StorageException {@code UNAVAILABLE}, with each server's error, if none does
      */
     static ServerLink first(List<HostPort> servers, String volume) {
         List<String> failures = new ArrayList<>();
@@ -86,7 +86,9 @@ final class ServerLink implements AutoCloseable {
         return socket.descriptor();
     }
 
-    /** Whether the driver uses it now; closing it here ends nothing then. */
+    /**
+     * Whether the driver has taken the socket. If so, closing it here keeps the connection open.
+     */
     boolean taken() {
         return socket.hasLimit();
     }

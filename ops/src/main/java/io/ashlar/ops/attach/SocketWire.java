@@ -18,7 +18,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
-/** A connection as streams, which may go on in TLS. One thread may send while another receives. */
+/**
+ * A buffered connection over a JDK socket, which can be upgraded to TLS. One thread may send while
+ * another receives.
+ */
 final class SocketWire implements Wire, AutoCloseable {
 
     private static final int BUFFER_BYTES = 64 << 10;
@@ -49,11 +52,13 @@ final class SocketWire implements Wire, AutoCloseable {
         }
     }
 
-    /** Goes on in TLS; the server has to be of the cluster. */
+    /**
+     * Upgrades the connection to TLS. The server needs a certificate from the cluster's authority.
+     */
     void encrypt(TlsFiles files) {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
-            // Where clients have an authority of their own, the cluster's certificate is none.
+            // With a separate client authority, the cluster's certificate is not valid for clients.
             KeyManager[] keys =
                     files.clientTrustManager().isPresent()
                             ? new KeyManager[0]
@@ -80,7 +85,7 @@ final class SocketWire implements Wire, AutoCloseable {
         }
     }
 
-    /** How long each receiving may take from now on; zero for ever. */
+    /** Sets the timeout of each read; zero means no timeout. */
     void patience(Duration limit) {
         try {
             socket.setSoTimeout((int) limit.toMillis());
@@ -94,7 +99,7 @@ final class SocketWire implements Wire, AutoCloseable {
         send(bytes, 0, bytes.length, Optional.empty());
     }
 
-    /** Sends a part of an array, and some more behind it. */
+    /** Sends {@code before}, if present, followed by a part of an array. */
     void send(byte[] bytes, int from, int count, Optional<byte[]> before) {
         try {
             if (before.isPresent()) {
@@ -114,7 +119,7 @@ final class SocketWire implements Wire, AutoCloseable {
         return bytes;
     }
 
-    /** Waits for exactly so many bytes and puts them into an array. */
+    /** Reads exactly {@code count} bytes into an array. */
     void receive(byte[] to, int at, int count) {
         try {
             in.readFully(to, at, count);
@@ -137,12 +142,12 @@ final class SocketWire implements Wire, AutoCloseable {
         }
     }
 
-    /** Ends it at once, also while a thread sends: what has not left yet never arrives. */
+    /** Resets the connection, even while a thread is sending. Unsent data is discarded. */
     void reset() {
         try (plain) {
             plain.setSoLinger(true, 0);
         } catch (IOException e) {
-            // it is closed already
+            // Already closed.
         }
     }
 

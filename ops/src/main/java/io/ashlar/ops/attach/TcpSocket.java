@@ -9,9 +9,9 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * A TCP connection whose descriptor can be given away. It does not hold small packets back, and
- * tells by itself within ten seconds when the other machine is gone. Failures are {@code
- * UNAVAILABLE}. One thread.
+ * A TCP connection whose file descriptor can be handed to the kernel. It sets TCP_NODELAY, and its
+ * keepalives detect a dead remote machine within ten seconds. Failures are {@code UNAVAILABLE}. Not
+ * thread-safe.
  */
 final class TcpSocket implements Wire, AutoCloseable {
 
@@ -43,7 +43,7 @@ final class TcpSocket implements Wire, AutoCloseable {
         this.descriptor = descriptor;
     }
 
-    /** Connects, or fails within the limit. */
+    /** Connects, or fails within the timeout. */
     static TcpSocket connect(InetSocketAddress address, Duration limit) {
         if (address.isUnresolved()) {
             throw new StorageException(ErrorCode.UNAVAILABLE, "cannot resolve the host name");
@@ -67,18 +67,18 @@ final class TcpSocket implements Wire, AutoCloseable {
         }
     }
 
-    /** struct sockaddr_in or sockaddr_in6. */
+    /** Encodes a struct sockaddr_in or sockaddr_in6. */
     private static byte[] encoded(InetSocketAddress address, boolean four) {
         ByteBuffer out = ByteBuffer.allocate(four ? TIMEVAL_BYTES : SOCKADDR_IN6_BYTES);
         out.order(ByteOrder.nativeOrder()).putShort((short) (four ? AF_INET : AF_INET6));
         out.order(ByteOrder.BIG_ENDIAN).putShort((short) address.getPort());
         if (!four) {
-            out.putInt(0); // flow
+            out.putInt(0); // sin6_flowinfo
         }
         return out.put(address.getAddress().getAddress()).array();
     }
 
-    /** How long each sending and receiving may take from now on; zero for ever. */
+    /** Sets the timeout of each send and receive; zero means no timeout. */
     void patience(Duration limit) {
         patience = limit;
         byte[] time =
@@ -92,8 +92,8 @@ final class TcpSocket implements Wire, AutoCloseable {
     }
 
     /**
-     * Whether sending has a limit. The NBD driver sets its own on a socket that it takes, and says
-     * in no other way whether it took it.
+     * Whether the socket has a send timeout. The NBD driver sets one on a socket that it takes,
+     * which is the only way to find out whether it took it.
      */
     boolean hasLimit() {
         byte[] time = new byte[TIMEVAL_BYTES];
@@ -142,7 +142,7 @@ final class TcpSocket implements Wire, AutoCloseable {
         return result;
     }
 
-    /** A connection that the driver has taken stays open. */
+    /** Closes this process's descriptor. A connection that the driver has taken stays open. */
     @Override
     public void close() {
         if (descriptor >= 0) {

@@ -1,11 +1,11 @@
 package io.ashlar.ops.attach;
 
-/** A stream of bytes to a server and back. */
+/** A blocking byte stream to and from a server. */
 interface Wire {
 
     /** Sends all bytes. */
     void send(byte[] bytes);
 
-    /** Waits for exactly so many bytes; takes none that come after them. */
+    /** Reads exactly {@code count} bytes, and consumes none beyond them. */
     byte[] receive(int count);
 }

@@ -1,14 +1,14 @@
 /**
- * Volumes as disks of the Linux kernel's NBD driver. The handshake with a server is ours; then the
- * socket is given to the driver over generic netlink. When a connection dies, the driver holds its
- * requests back and tells us, and we give it another, to the next server.
+ * The client side of NBD: attaching volumes to the Linux kernel's driver, and user-space clients.
  *
- * <p>{@link io.ashlar.ops.attach.Attachment} is the shell, {@link io.ashlar.ops.attach.LinkKeeper}
- * decides; below them are {@link io.ashlar.ops.attach.NbdDriver} (netlink) and {@link
- * io.ashlar.ops.attach.ServerLink} (the handshake). The Java library has no door to netlink, nor to
- * the descriptor of a socket: {@link io.ashlar.ops.attach.Libc} calls the C library.
+ * <p>{@link io.ashlar.ops.attach.Attachment} performs the handshake with a server and hands the
+ * socket to the driver over generic netlink. When a connection fails, the driver holds its requests
+ * and sends a notification, and {@code ReconnectPolicy} chooses the server for a replacement.
+ * {@code Libc} calls the C library, because the JDK offers neither netlink nor a socket's file
+ * descriptor.
  *
- * <p>{@link io.ashlar.ops.attach.BulkClient} is a client of our own, for what moves many blocks.
+ * <p>{@link io.ashlar.ops.attach.BulkClient} is the user-space client for backups, restores and
+ * other bulk transfers. It shares the handshake code.
  */
 @NullMarked
 package io.ashlar.ops.attach;

@@ -7,8 +7,8 @@ import io.ashlar.ops.report.StatusReport;
 import io.ashlar.ops.report.TopReport;
 
 /**
- * What the page shows of the cluster, but for the volumes: each part is what the command of that
- * name prints as JSON.
+ * The cluster data that the page shows, apart from the volume list. Each component is the JSON
+ * output of the corresponding command.
  */
 record ClusterReport(
         StatusReport status,

@@ -26,17 +26,17 @@ import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /**
- * Asks the metadata group for what the page shows. However many watch, the group is asked once a
- * second; while nobody does, not at all. Thread-safe.
+ * Queries the metadata group for the console, and caches the results. It refreshes at most once per
+ * second, however many browsers are open, and not at all without requests. Thread-safe.
  */
 public final class ClusterWatch {
 
     private static final int SHOWN_EVENTS = 50;
 
-    /** More are forgotten: a page looks at one or two. */
+    /** The number of volumes whose details are cached. A page shows only one or two. */
     private static final int MOST_DETAILS = 64;
 
-    /** One answer of the group, and what was made of it. */
+    /** The result of one refresh, with its serialized forms. */
     private record Picture(
             State state,
             Content shown,
@@ -44,7 +44,7 @@ public final class ClusterWatch {
             Content listed,
             Optional<ClusterTables> tables) {}
 
-    /** One volume in detail: what 'volume show' and 'explain' print. */
+    /** The details of one volume: the output of 'volume show' and 'explain'. */
     private record Detail(VolumeReport volume, Explanation explanation) {}
 
     private final MetadataClient metadata;
@@ -52,14 +52,14 @@ public final class ClusterWatch {
     private final Latest<Picture> latest = new Latest<>(this::ask, System::nanoTime);
     private final SequencedMap<String, Latest<Optional<Content>>> details = new LinkedHashMap<>();
 
-    /** Written by one question at a time. */
+    /** Written by only one refresh at a time. */
     private volatile Picture last;
 
     /**
-     * Asks nothing yet.
+     * Creates the watch without sending a query.
      *
-     * @param metadata stays the caller's to close
-     * @param peers what the peers of the group say of themselves
+     * @param metadata the client, which the caller closes
+     * @param peers supplies the states of the metadata peers
      */
     public ClusterWatch(MetadataClient metadata, Supplier<List<PeerState>> peers) {
         this.metadata = metadata;
@@ -123,13 +123,13 @@ public final class ClusterWatch {
                 state,
                 shown(state),
                 overview.volumes(),
-                // It can be long, and changes seldom.
+                // The list can be long and rarely changes, so reuse its serialized form.
                 overview.volumes().equals(last.volumes) ? last.listed : listed(overview.volumes()),
                 Optional.of(overview.cluster()));
     }
 
     /**
-     * The JSON of one volume in detail; empty if there is none of this name.
+     * The details of one volume as JSON; empty if the volume does not exist.
      *
      * @throws java.util.concurrent.CompletionException if the group does not answer
      */
@@ -141,7 +141,7 @@ public final class ClusterWatch {
         Latest<Optional<Content>> known =
                 Optional.ofNullable(details.remove(name))
                         .orElseGet(() -> new Latest<>(() -> askFor(name), System::nanoTime));
-        details.put(name, known); // the newest comes last
+        details.put(name, known); // most recently used last
         if (details.size() > MOST_DETAILS) {
             details.pollFirstEntry();
         }

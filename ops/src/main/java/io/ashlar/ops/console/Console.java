@@ -21,12 +21,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Serves the page and what it shows. Knows GET and HEAD only, and nothing that changes the cluster;
- * a virtual thread a request.
+ * The console's HTTP server, which serves the page and its JSON data. It accepts only GET and HEAD,
+ * and cannot change the cluster. Each request runs on a virtual thread.
  */
 public final class Console implements AutoCloseable {
 
-    /** What the page consists of, and as what a browser may take it. */
+    /** The static files and their content types. */
     private static final Map<String, String> PAGE =
             Map.of(
                     "index.html", "text/html; charset=utf-8",
@@ -38,7 +38,7 @@ public final class Console implements AutoCloseable {
                     "dom.js", "text/javascript; charset=utf-8",
                     "icon.svg", "image/svg+xml");
 
-    /** Nothing but the page's own files runs, whatever a volume is called. */
+    /** Headers of every response. Only the page's own scripts may run, whatever a name contains. */
     private static final Map<String, String> EVERYWHERE =
             Map.of(
                     "Content-Security-Policy",
@@ -54,7 +54,7 @@ public final class Console implements AutoCloseable {
                     "Cache-Control",
                     "private, no-cache");
 
-    /** Of a slow or silent browser; in the whole process. */
+    /** Limits for slow or idle clients. These system properties apply to the whole process. */
     private static final Map<String, String> LIMITS =
             Map.of(
                     "sun.net.httpserver.maxReqTime", "10",
@@ -87,9 +87,9 @@ public final class Console implements AutoCloseable {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening.
      *
-     * @throws StorageException {@code IN_USE} if the address cannot be had
+     * @throws StorageException {@code IN_USE} if the address cannot be bound
      */
     public static Console start(HostPort listen, ClusterWatch watch) {
         LIMITS.forEach(System::setProperty);
@@ -104,7 +104,7 @@ public final class Console implements AutoCloseable {
         }
     }
 
-    /** Where it listens. */
+    /** The address on which the console listens. */
     public HostPort address() {
         return new HostPort(hosts.listen().host(), server.getAddress().getPort());
     }
@@ -143,7 +143,7 @@ public final class Console implements AutoCloseable {
     private Optional<Content> volume(String encoded) {
         try {
             return watch.volume(URLDecoder.decode(encoded, UTF_8));
-        } catch (IllegalArgumentException _) { // a lonely %
+        } catch (IllegalArgumentException _) { // malformed percent encoding
             return Optional.empty();
         }
     }

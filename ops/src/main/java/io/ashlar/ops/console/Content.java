@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 
-/** An answer's body, compressed once however many ask for it. */
+/** A response body, compressed once for all requests. */
 final class Content {
 
     private final String type;
@@ -16,7 +16,7 @@ final class Content {
     private final byte[] compressed;
     private final String tag;
 
-    /** The arrays are the content's from now on. */
+    /** Takes ownership of the array. */
     Content(String type, byte[] bytes) {
         CRC32C sum = new CRC32C();
         sum.update(bytes);
@@ -34,12 +34,12 @@ final class Content {
         return type;
     }
 
-    /** Changes with the content, so that nobody loads twice what has not changed. */
+    /** The ETag, which lets browsers skip unchanged content. */
     String tag() {
         return tag;
     }
 
-    /** Not to be written to. */
+    /** The body, which the caller must not modify. */
     byte[] bytes(boolean zipped) {
         return zipped ? compressed : bytes;
     }

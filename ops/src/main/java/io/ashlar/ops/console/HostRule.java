@@ -4,15 +4,15 @@ import io.ashlar.common.config.HostPort;
 import java.util.Optional;
 
 /**
- * Which names a browser may have used. A site that makes its own name lead to this machine (DNS
- * rebinding) would be let in by the browser, and by nobody else: so only addresses and names that
- * nobody else can give out count.
+ * Validates the Host header to prevent DNS rebinding, in which a foreign site points its own name
+ * at this machine. Loopback hosts are always accepted. A console that listens on another address
+ * also accepts IP literals and the configured host name.
  *
- * @param listen where the console listens
+ * @param listen the address on which the console listens
  */
 record HostRule(HostPort listen) {
 
-    /** Judges the header Host of a request. */
+    /** Whether a request with this Host header is accepted. */
     boolean admits(Optional<String> header) {
         return header.flatMap(HostRule::name)
                 .filter(host ->
@@ -23,7 +23,7 @@ record HostRule(HostPort listen) {
                 .isPresent();
     }
 
-    /** Browsers leave the port out where it is 80. */
+    /** Parses the header. Browsers omit port 80. */
     private static Optional<HostPort> name(String header) {
         boolean hasPort = header.lastIndexOf(':') > header.lastIndexOf(']');
         try {

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What was asked last. Asked anew, once for all who want it, when it is older than a second; nobody
- * asks while nobody wants it. Thread-safe.
+ * Caches the result of a query for one second. The query runs on demand, and concurrent callers
+ * share one execution. Thread-safe.
  */
 final class Latest<T> {
 
@@ -20,15 +20,17 @@ final class Latest<T> {
     private long askedAt;
 
     /**
-     * @param question may block
-     * @param clock in nanoseconds
+     * Creates an empty cache.
+     *
+     * @param question the query, which may block
+     * @param clock a monotonic clock in nanoseconds
      */
     Latest(Supplier<T> question, LongSupplier clock) {
         this.question = question;
         this.clock = clock;
     }
 
-    /** Waits for the answer that is under way, if one is. */
+    /** Returns the cached result, or waits for a query if the result is stale. */
     T get() {
         return current().join();
     }

@@ -3,10 +3,10 @@ package io.ashlar.ops.console;
 import java.util.Optional;
 
 /**
- * What the page shows.
+ * The content of {@code state.json}.
  *
- * @param atMillis when the cluster was asked that answered so, in ms since 1970
- * @param failure why it does not answer now; what follows is older then
- * @param cluster empty if it has never answered
+ * @param atMillis the time of the last successful refresh, in ms since 1970
+ * @param failure why the latest refresh failed; {@code cluster} is then stale
+ * @param cluster empty if no refresh has succeeded yet
  */
 record State(long atMillis, Optional<String> failure, Optional<ClusterReport> cluster) {}

@@ -1,7 +1,6 @@
 /**
- * A web page over a cluster, for people who would rather look than read: a process of its own, so
- * that no daemon opens a door for it. It only ever reads. What it serves as JSON are the reports of
- * the command line.
+ * The read-only web console. It runs as a separate process, so the daemons need no HTTP port for
+ * it. The JSON that it serves consists of the command line's reports.
  */
 @NullMarked
 package io.ashlar.ops.console;

@@ -12,7 +12,10 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What every long-lived process does once its part serves: say so, and wait for its end. */
+/**
+ * The life cycle of a daemon after start-up: it announces readiness, waits for a termination
+ * signal, and shuts down.
+ */
 public final class Daemon {
 
     private static final Logger LOG = LoggerFactory.getLogger(Daemon.class);
@@ -20,18 +23,18 @@ public final class Daemon {
     private Daemon() {}
 
     /**
-     * Announces that {@code part} serves, and returns when the process has been told to end
-     * (SIGTERM, SIGINT), or the thread is interrupted, and the part is closed.
+     * Announces that {@code part} is ready, and blocks until SIGTERM, SIGINT or an interrupt. The
+     * part is closed before this returns.
      *
-     * @param name of the part, for the log
-     * @param readyFile written, with the process id, when the part serves
+     * @param name the part's name in the log
+     * @param readyFile a file to write the process id to
      * @throws StorageException {@code IO} if the ready file cannot be written; the part is closed
      */
     public static void serve(String name, Optional<Path> readyFile, AutoCloseable part) {
         serve(name, readyFile, part, () -> {});
     }
 
-    /** The same, and does {@code afterwards} what nobody has to wait for. */
+    /** Also runs {@code afterwards} after the announcement, for work that must not delay it. */
     static void serve(
             String name, Optional<Path> readyFile, AutoCloseable part, Runnable afterwards) {
         CountDownLatch closed = new CountDownLatch(1);
@@ -57,7 +60,7 @@ public final class Daemon {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            return; // the process is ending, and the hook runs
+            return; // the JVM is shutting down and runs the hook
         }
         closing.run();
     }
@@ -66,7 +69,7 @@ public final class Daemon {
         Path written = Path.of(file + ".new");
         try {
             Files.writeString(written, ProcessHandle.current().pid() + "\n");
-            // Whoever waits for the file must not find it empty.
+            // Rename atomically, so that a process waiting for the file never sees it empty.
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new StorageException(

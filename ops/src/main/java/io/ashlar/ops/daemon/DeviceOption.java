@@ -9,19 +9,19 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A device as the command line names it: {@code PATH} or {@code PATH=SIZE}. */
+/** Parses a {@code --device} option: {@code PATH} or {@code PATH=SIZE}. */
 public final class DeviceOption {
 
-    /** What is left to the file system for everything that is not blocks. */
+    /** The share of the free space that a device uses; the rest is left for other files. */
     private static final int PERCENT_USED = 90;
 
     private DeviceOption() {}
 
     /**
-     * Parses a device. Without a size it takes nine tenths of what its file system has free when it
-     * is formatted; a size that is given counts only then, too.
+     * Parses a device. Without a size, it gets 90% of the free space of its file system. Either
+     * size applies only when the device is first formatted.
      *
-     * @throws IllegalArgumentException if the size is none
+     * @throws IllegalArgumentException if the size is invalid
      */
     public static OneDevice parse(String text) {
         int equals = text.lastIndexOf('=');
@@ -33,7 +33,7 @@ public final class DeviceOption {
                 Path.of(text.substring(0, equals)), ByteSize.parse(text.substring(equals + 1)));
     }
 
-    /** What each of so many new devices at a path may take, without a size given. */
+    /** The default size of each of {@code sharers} new devices on one file system. */
     static ByteSize freeSpace(Path path, int sharers) {
         Path existing = path.toAbsolutePath();
         while (!Files.exists(existing) && existing.getParent() != null) {

@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A whole cluster in one process: three metadata peers and three storage servers, each with its own
- * directory, ports and threads, talking to each other as they would from machine to machine.
+ * A whole cluster in one process: three metadata peers and three storage servers. Each has its own
+ * directory, ports and threads, and they communicate over TCP as separate machines would.
  */
 public final class EmbeddedCluster implements AutoCloseable {
 
-    /** How many metadata peers and how many servers. */
+    /** The number of metadata peers, and also of servers. */
     public static final int MEMBERS = 3;
 
     /** Ports are base + 1.., base + 101.. and base + 201.., as in ops/local-cluster. */
@@ -44,12 +44,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
-     * Starts the cluster, or continues the one that the directory holds.
+     * Starts a new cluster, or restarts the one in the directory.
      *
-     * @param directory for all data
-     * @param basePort its ports are counted from here
-     * @throws io.ashlar.common.error.StorageException naming what stands in the way; nothing is
-     *     left running
+     * @param directory the directory for all data
+     * @param basePort the number from which its ports are derived
+     * @throws io.ashlar.common.error.StorageException if a member cannot start; nothing is left
+     *     running
      */
     public static EmbeddedCluster start(Path directory, int basePort) {
         EmbeddedCluster cluster = new EmbeddedCluster(basePort);
@@ -90,7 +90,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 new ServerId("server-" + number),
                 "zone-" + number,
                 home,
-                // The devices share one file system here, so each may have its share of it.
+                // The devices share one file system, so divide its free space among them.
                 List.of(new OneDevice(device, DeviceOption.freeSpace(device, MEMBERS))),
                 group.stream().map(HostPort::toString).collect(Collectors.joining(",")),
                 local(basePort + PEER_PORTS + number),
@@ -113,24 +113,24 @@ public final class EmbeddedCluster implements AutoCloseable {
         return new HostPort("127.0.0.1", port);
     }
 
-    /** The metadata group. */
+    /** The addresses of the metadata peers. */
     public List<HostPort> group() {
         return group;
     }
 
-    /** Where clients connect: any of these. */
+    /** The NBD addresses of the servers. Clients may use any of them. */
     public List<HostPort> nbd() {
         return List.copyOf(nbd);
     }
 
-    /** Ends the servers, then the metadata peers. */
+    /** Stops the servers, then the metadata peers. */
     @Override
     public void close() {
         closeTogether(servers);
         closeTogether(metadataPeers);
     }
 
-    /** Each waits a second or more for its connections to end. */
+    /** Closes in parallel, because each part waits a second or more for its connections. */
     private static void closeTogether(List<AutoCloseable> parts) {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
             parts.forEach(part -> threads.execute(() -> end(part)));

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SIGHUP, at which a daemon reads its files again. Each by itself: a mistake in one, which keeps
- * what it had, does not keep the others from being renewed.
+ * Reloads a daemon's files on SIGHUP. Files are reloaded independently: an invalid file keeps its
+ * previous content in use, and does not affect the others.
  */
 public final class HangupSignal {
 
@@ -21,20 +21,21 @@ public final class HangupSignal {
 
     private HangupSignal() {}
 
-    /** From now on the signal does not end this process, and has these read again. */
+    /** Installs the handler, so that SIGHUP reloads these files instead of ending the process. */
     public static void reads(List<? extends Reloadable> files) {
         try {
             handle(() -> readAgain(files));
         } catch (ReflectiveOperationException e) {
             LOG.warn(
                     "cannot handle SIGHUP, so it will terminate this process instead of reloading"
-                        + " files: {}",
+                            + " files: {}",
                     Reason.of(e));
         }
     }
 
     /**
-     * The JDK's only way to a signal; named in the source, it is a warning that none can silence.
+     * Uses sun.misc.Signal, the JDK's only signal API, by reflection. A direct reference causes a
+     * compiler warning that cannot be suppressed.
      */
     private static void handle(Runnable action) throws ReflectiveOperationException {
         Class<?> signal = Class.forName("sun.misc.Signal");
@@ -51,7 +52,7 @@ public final class HangupSignal {
                                 handler, MethodHandles.dropArguments(run, 0, signal)));
     }
 
-    /** A loop head: whatever goes wrong, the daemon serves on. */
+    /** Reloads each file. Errors are logged, and the daemon keeps running. */
     static void readAgain(List<? extends Reloadable> files) {
         if (files.isEmpty()) {
             LOG.info("SIGHUP: no files to reload");

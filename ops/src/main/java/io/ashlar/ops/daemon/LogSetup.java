@@ -13,18 +13,18 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.List;
 
 /**
- * What is logged, and how; in code, because reading XML would delay each start. Commands print
- * results and one-line errors, nothing else; the launcher sets {@code ashlar.log=INFO} for daemons.
- * Repeated lines are rate-limited, those of libraries included. A file named by {@code
- * logback.configurationFile} replaces all of it.
+ * Configures Logback in code, because parsing XML would slow down every start. Commands log nothing
+ * and print only results and one-line errors; the launcher sets {@code ashlar.log=INFO} for
+ * daemons. Repeated lines are rate-limited, including those of libraries. A file named by {@code
+ * logback.configurationFile} replaces this configuration.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String LINE =
             "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0} %msg%n";
 
     /**
-     * These tell of every call to another peer that fails, with its stack trace. The peers say
-     * themselves who leads, who does not answer, and why.
+     * These loggers report every failed call to another metadata peer with a stack trace. Ashlar
+     * logs leader changes and unreachable peers itself.
      */
     private static final List<String> RATIS_CALLS =
             List.of(
@@ -34,7 +34,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                     "org.apache.ratis.server.RaftServer$Division",
                     "org.apache.ratis.server.impl.LeaderElection");
 
-    /** For Logback, which finds it as a service. */
+    /** Called by Logback's service loader. */
     public LogSetup() {}
 
     @Override
@@ -55,7 +55,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** False if it is not there: Logback by itself would then print all to standard output. */
+    /** Applies the file; false if it is missing. Logback would then log everything to stdout. */
     private static boolean readsFile(LoggerContext logs) {
         DefaultJoranConfigurator file = new DefaultJoranConfigurator();
         file.setContext(logs);

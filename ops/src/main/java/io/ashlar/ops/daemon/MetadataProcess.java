@@ -7,7 +7,7 @@ import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.SharedRegistries;
 
-/** A metadata peer with the export of its metrics and of Ratis' own; one in a process. */
+/** A metadata peer together with its metrics and those of Ratis. At most one runs per process. */
 public final class MetadataProcess implements AutoCloseable {
 
     private final Metrics metrics;
@@ -21,7 +21,7 @@ public final class MetadataProcess implements AutoCloseable {
     }
 
     /**
-     * Starts it.
+     * Starts the peer.
      *
      * @throws io.ashlar.common.error.StorageException as {@link MetadataPeer#start(PeerConfig)}
      */
@@ -36,7 +36,7 @@ public final class MetadataProcess implements AutoCloseable {
         metrics.export();
     }
 
-    /** Where it listens. */
+    /** The address on which the peer listens. */
     public HostPort address() {
         return peer.address();
     }

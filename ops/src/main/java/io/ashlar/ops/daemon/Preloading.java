@@ -9,27 +9,30 @@ import javax.management.MBeanServer;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
-/** Initializes a daemon's libraries on another core, while its command line is read. */
+/** Initializes a daemon's libraries on a background thread while its command line is parsed. */
 public final class Preloading {
-    /** The launcher names the daemon that this process will be. */
+    /** The system property in which the launcher names the daemon. */
     private static final String ROLE = "ashlar.daemon";
 
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private Preloading() {}
 
-    /** Returns at once. What fails here fails again, and is told, where it is needed. */
+    /**
+     * Starts preloading and returns at once. Errors are ignored: they recur and are reported when
+     * the library is first used.
+     */
     public static void begin() {
         begin(System.getProperty(ROLE, ""));
     }
 
-    /** The same for the daemon of that name. */
+    /** Starts preloading for the named daemon. */
     public static void begin(String role) {
         switch (role) {
             case "metadata" -> {
                 Thread loading = beside(Preloading::peer);
-                // One that is refused at once would leave half of RocksDB in the temporary
-                // directory.
+                // A peer that exits at once would leave a partly unpacked RocksDB library in the
+                // temporary directory.
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> await(loading)));
             }
             case "server" -> beside(Preloading::server);
@@ -38,8 +41,8 @@ public final class Preloading {
     }
 
     /**
-     * Returns when the log is set up; before a daemon first logs. SLF4J complains of each thread
-     * that logs while another sets it up.
+     * Waits until logging is initialized. Call it before a daemon first logs, because SLF4J warns
+     * about threads that log while another thread initializes it.
      */
     public static synchronized void awaitLog() {
         ILoggerFactory _ = LoggerFactory.getILoggerFactory();
@@ -56,13 +59,13 @@ public final class Preloading {
                 });
     }
 
-    /** In the order in which they are needed. */
+    /** Loads the server's libraries in the order in which they are needed. */
     private static void server() {
         RaftMetadataClient.link();
         StorageServer.link();
     }
 
-    /** Ratis needs JMX to start. */
+    /** Loads a metadata peer's libraries, including JMX, which Ratis needs to start. */
     private static void peer() {
         MetadataPeer.link();
         MBeanServer _ = ManagementFactory.getPlatformMBeanServer();

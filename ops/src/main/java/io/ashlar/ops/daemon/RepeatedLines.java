@@ -25,7 +25,7 @@ final class RepeatedLines {
     static final int MAX_LINES = 20;
     static final int MAX_STACK_TRACES = 2;
 
-    /** Beyond so many kinds of lines, the oldest window ends early. */
+    /** The maximum number of tracked kinds of lines. Beyond it, the oldest window ends early. */
     static final int MAX_KINDS = 1000;
 
     private static final int COMPARED_CHARS = 300;

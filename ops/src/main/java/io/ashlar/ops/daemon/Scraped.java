@@ -11,24 +11,27 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import javax.management.MBeanServerFactory;
 
-/** Who reads a daemon's metrics: Prometheus at an address, an agent, or nobody so far. */
+/**
+ * A daemon's metrics endpoint. Metrics are always exported through JMX, and are also served to
+ * Prometheus if an address is given.
+ */
 public final class Scraped {
     private final Optional<HostPort> address;
 
-    /** An agent has started JMX already. */
+    /** Whether a Java agent has already started JMX. */
     private final boolean watched = !MBeanServerFactory.findMBeanServer(null).isEmpty();
 
-    /** Before the daemon starts; nothing listens yet. */
+    /** Must be called before the daemon starts. It does not listen yet. */
     public Scraped(Optional<HostPort> address) {
         this.address = address;
     }
 
     /**
-     * As {@link Daemon#serve}, and answers scrapes meanwhile if an address is given.
+     * Like {@link Daemon#serve}, and also serves metrics if an address is given.
      *
-     * @param export fills JMX, however often it is run: at once for an agent, else for the first
-     *     scrape or when the part serves
-     * @throws StorageException if no scrape could be answered; the part is closed
+     * @param export registers the metrics with JMX and must be idempotent. It runs at once if an
+     *     agent is present, otherwise at the first scrape or when the part is ready.
+     * @throws StorageException if the endpoint cannot be started; the part is closed
      */
     public void serve(String name, Optional<Path> readyFile, AutoCloseable part, Runnable export) {
         if (watched) {

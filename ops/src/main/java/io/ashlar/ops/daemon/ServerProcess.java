@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A storage server with what it borrows: its metadata client and the export of its metrics. */
+/** A storage server together with its metadata client and metrics, which this class owns. */
 public final class ServerProcess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
@@ -37,14 +37,14 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts it; returns when it is registered and accepts clients. Waits for the metadata group as
-     * long as it takes: after a power cut of everything nobody can say who is up first.
+     * Starts the server, and returns when it is registered and accepts clients. It waits for the
+     * metadata group indefinitely, because machines start in any order after a power cut.
      *
-     * @throws StorageException naming what else stands in the way; nothing is left running
+     * @throws StorageException if the start fails for another reason; nothing is left running
      */
     public static ServerProcess start(ServerConfig config, List<HostPort> group) {
         Metrics metrics = new Metrics();
-        SharedRegistries.into(metrics); // before its client is made
+        SharedRegistries.into(metrics); // must precede the creation of the client
         MetadataClient client =
                 RaftMetadataClient.ofServer(group, config.security().tls(), config.directory());
         try {
@@ -64,7 +64,9 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Pauses between attempts: a group that was rolled back refuses the server at once. */
+    /**
+     * Retries with backoff, because a group that was rolled back rejects the server immediately.
+     */
     static <T> T startWhenTheGroupServes(String name, Supplier<T> start, Consumer<Duration> pause) {
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
@@ -80,7 +82,7 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    /** Exports the metrics through JMX; one server of a process can. */
+    /** Exports the metrics through JMX. Only one server per process may do this. */
     public void exportMetrics() {
         metrics.export();
     }
@@ -92,7 +94,7 @@ public final class ServerProcess implements AutoCloseable {
         return server.replaced();
     }
 
-    /** Where clients connect. */
+    /** The address on which the server accepts NBD clients. */
     public HostPort nbd() {
         return server.nbdAddress();
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** systemd, if it started this process and waits to hear from it (sd_notify(3)). */
+/** Notifies systemd, if it started this process (see sd_notify(3)). */
 public final class ServiceManager {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
@@ -13,8 +13,8 @@ public final class ServiceManager {
     private ServiceManager() {}
 
     /**
-     * Says that this process serves. By systemd's own program: its socket is of a kind that the JDK
-     * does not have. The unit has to allow that, by {@code NotifyAccess=all}.
+     * Reports readiness by running {@code systemd-notify}, because the JDK has no Unix datagram
+     * sockets. The unit needs {@code NotifyAccess=all} for that.
      */
     public static void ready() {
         if (System.getenv("NOTIFY_SOCKET") != null) {

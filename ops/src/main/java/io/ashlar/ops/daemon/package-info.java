@@ -1,6 +1,6 @@
 /**
- * The composition root: parts of the cluster put together in one process, announced when they
- * serve, and closed in order when the process is told to end.
+ * The composition root of the daemons. It assembles a process from the cluster's components,
+ * announces readiness, configures logging, and closes the components in order on shutdown.
  */
 @NullMarked
 package io.ashlar.ops.daemon;

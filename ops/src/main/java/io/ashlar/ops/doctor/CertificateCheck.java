@@ -14,21 +14,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether certificates are about to expire. */
+/** Warns of TLS certificates that have expired or expire within 30 days. */
 public final class CertificateCheck {
 
-    /** Time enough to have new ones signed. */
+    /** Leaves enough time to have new certificates signed. */
     private static final Duration SOON = Duration.ofDays(30);
 
     private CertificateCheck() {}
 
-    /** Looks at all certificates of a directory as {@code --tls} names it. */
+    /** Checks all certificates in a {@code --tls} directory. */
     public static List<Warning> of(Path directory, Instant now) {
         List<Warning> found = new ArrayList<>();
         for (String name : List.of("cert.pem", "ca.pem", "client-ca.pem")) {
             Path file = directory.resolve(name);
             if (!Files.exists(file)) {
-                continue; // TlsFiles says which of them must be there
+                continue; // TlsFiles checks that the required files exist
             }
             try (InputStream in = Files.newInputStream(file)) {
                 for (Certificate one :

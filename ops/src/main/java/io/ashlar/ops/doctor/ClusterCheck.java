@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** Disks, versions and ports of the cluster's servers, seen from this machine. */
+/** Checks the devices, versions and ports of the cluster's servers from this machine. */
 public final class ClusterCheck {
 
-    /** Of a device: below this part free, writes will soon find no space. */
+    /** Warn when less than one tenth of a device is free. */
     private static final int LEAST_FREE_PART = 10;
 
     private final Answer.Servers cluster;
@@ -30,9 +30,9 @@ public final class ClusterCheck {
     }
 
     /**
-     * Looks at all servers.
+     * Checks all servers.
      *
-     * @param listens whether somebody answers at an address; may take its time
+     * @param listens tests whether an address accepts connections; may block
      */
     public static List<Warning> of(Answer.Servers cluster, Predicate<HostPort> listens) {
         ClusterCheck check = new ClusterCheck(cluster);

@@ -13,10 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** What daemons of this machine need of it: open files, and a clock that others share. */
+/** Checks this machine: the daemons' limits on open files, and clock synchronization. */
 public final class MachineCheck {
 
-    /** A server has a file for each device segment and a socket for each client and peer. */
+    /** A server opens a file per log segment, and a socket per client and remote server. */
     private static final long LEAST_FILES = 4096;
 
     private static final Pattern FILES = Pattern.compile("Max open files\\s+(\\d+)");
@@ -25,7 +25,7 @@ public final class MachineCheck {
 
     private MachineCheck() {}
 
-    /** Looks at this machine. */
+    /** Runs the checks and returns their warnings. */
     public static List<Warning> look() {
         List<Warning> found = new ArrayList<>();
         ProcessHandle.allProcesses()
@@ -37,13 +37,13 @@ public final class MachineCheck {
                             "clock",
                             "this machine",
                             "the clock of this machine is not synchronised, so its timestamps"
-                                + " cannot be compared with those of other machines: run"
-                                + " 'timedatectl set-ntp true'"));
+                                    + " cannot be compared with those of other machines: run"
+                                    + " 'timedatectl set-ntp true'"));
         }
         return found;
     }
 
-    /** Of a daemon with its folder in /proc; other processes, and those that ended, are well. */
+    /** Checks the process with this /proc directory, if it is a running Ashlar daemon. */
     static Optional<Warning> limits(Path process) {
         try {
             String command = Files.readString(process.resolve("cmdline")).replace('\0', ' ');
@@ -74,7 +74,7 @@ public final class MachineCheck {
                         .formatted(daemon, pid, most));
     }
 
-    /** As systemd knows it; a machine without it is not judged. */
+    /** Whether systemd reports a synchronized clock; true on a machine without systemd. */
     private static boolean clockIsSet() {
         try {
             Process asked =

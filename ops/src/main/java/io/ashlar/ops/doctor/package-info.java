@@ -1,6 +1,6 @@
 /**
- * Looks for what will make trouble, or makes it already: on this machine, and in the cluster as
- * seen from it. Each check returns what it found, in one line that names the remedy.
+ * The checks of {@code ashlar doctor}, which find current and imminent problems on this machine and
+ * in the cluster. Each check returns one-line warnings that include the remedy.
  */
 @NullMarked
 package io.ashlar.ops.doctor;

@@ -5,17 +5,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What is wrong with scheduled backups. */
+/** Diagnoses scheduled backups that fail, are overdue or have no runner. */
 final class BackupDiagnosis {
     private static final String RETRIED =
             "A failed backup is retried within a quarter of its period.";
     private static final String LOOK =
             "See 'ashlar backup schedules'; after fixing the cause, 'ashlar backup run VOLUME'"
-                + " retries at once.";
+                    + " retries at once.";
 
     private BackupDiagnosis() {}
 
-    /** Of the whole cluster: one finding for all volumes, since they mostly share the cause. */
+    /**
+     * Diagnoses the whole cluster. All volumes share one finding, as the cause is usually shared.
+     */
     static Optional<Explanation> of(List<Problem> problems) {
         List<Finding> findings = new ArrayList<>();
         ofKind(problems, Problem.NO_RUNNER)
@@ -26,7 +28,7 @@ final class BackupDiagnosis {
                                         "scheduled backups are not running",
                                         "no runner is alive",
                                         "Backups that are due start as soon as a runner is"
-                                            + " available.",
+                                                + " available.",
                                         "Start 'ashlar runner' on at least one machine.")));
         List<Problem> failing = ofKind(problems, Problem.BACKUP);
         if (!failing.isEmpty()) {
@@ -43,7 +45,7 @@ final class BackupDiagnosis {
                 : Optional.of(Explanation.of("backups", findings, ""));
     }
 
-    /** Of one volume. */
+    /** Diagnoses one volume. */
     static List<Finding> of(List<Problem> problems, String volume) {
         return ofKind(problems, Problem.BACKUP).stream()
                 .filter(problem -> problem.subject().equals(volume))

@@ -5,32 +5,32 @@ import io.ashlar.common.id.DeviceId;
 import io.ashlar.common.id.ServerId;
 
 /**
- * Why a mirror does not count now, or a volume is of no use. The same cause in many extents is one
- * finding.
+ * The reason why a mirror or a volume is unusable or at risk. A cause that affects many extents
+ * produces one finding.
  */
 sealed interface Cause {
 
-    /** Nobody hears its server. */
+    /** The mirror's server is down: its session has expired. */
     record ServerGone(ServerId server) implements Cause {}
 
-    /** Its server is well, the disk is not. */
+    /** The server is alive, but the mirror's device has failed. */
     record DeviceFailed(ServerId server, DeviceId device) implements Cause {}
 
-    /** All is well with it, but for new blocks there is no room. */
+    /** The mirror's device has no free space for new blocks. */
     record DeviceFull(ServerId server, DeviceId device) implements Cause {}
 
-    /** It is within reach, and lacks changes that have to be copied to it. */
+    /** The mirror is reachable, but needs a resync. */
     record Behind(ServerId server) implements Cause {}
 
-    /** Its server or device was put back to an older state. */
+    /** The mirror's server or device was restored to an older state. */
     record RolledBack(ServerId server) implements Cause {}
 
-    /** It is to leave its server; another takes its place first. */
+    /** The mirror is being moved. It is removed once its replacement is in sync. */
     record Leaving(ServerId server) implements Cause {}
 
-    /** Its volume is encrypted, and no server has the master key. */
+    /** The volume is encrypted, and no server has its master key. */
     record Locked(MasterId master) implements Cause {}
 
-    /** No server could take the mirror. */
+    /** No server can take a missing mirror. */
     record NoPlace() implements Cause {}
 }

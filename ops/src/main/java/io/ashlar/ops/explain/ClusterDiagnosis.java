@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * What is wrong in a whole cluster. Each cause is said once, with the volumes that feel it: a
- * server that is gone is one thing to mend, however many volumes had a mirror there.
+ * Diagnoses a whole cluster. Each cause is reported once, with the volumes that it affects: a
+ * failed server is one problem, however many volumes have a mirror on it.
  */
 public final class ClusterDiagnosis {
 
@@ -29,8 +29,8 @@ public final class ClusterDiagnosis {
     /**
      * Explains a cluster.
      *
-     * @param volumes those that are not as they should be, or all
-     * @return the worst first; empty if all is well
+     * @param volumes the volumes to examine; healthy ones may be omitted
+     * @return the most urgent first; empty if the cluster is healthy
      */
     public static List<Explanation> of(ClusterTables cluster, List<VolumeView> volumes) {
         ClusterDiagnosis diagnosis = new ClusterDiagnosis(cluster);
@@ -76,7 +76,7 @@ public final class ClusterDiagnosis {
                 : Optional.of(Explanation.of("server " + server, findings, ""));
     }
 
-    /** Several volumes may be copied at once: what is left is told of all. */
+    /** Reports the combined progress if several volumes are resyncing. */
     private Finding copied(Finding finding, Felt felt) {
         Set<String> volumes = felt.names();
         return volumes.size() == 1
@@ -91,7 +91,7 @@ public final class ClusterDiagnosis {
                         finding.sinceMillis());
     }
 
-    /** What has happened to this server, if the cause lies there. */
+    /** The headline for a cause; empty if the cause does not concern this server. */
     private Optional<String> headline(Cause cause, ServerId asked) {
         return switch (cause) {
             case Cause.ServerGone(ServerId server) -> only(server, asked, server + " is down");
@@ -102,7 +102,7 @@ public final class ClusterDiagnosis {
                     only(server, asked, server + " was rolled back to an older state");
             case Cause.Leaving(ServerId server) ->
                     only(server, asked, "mirrors are moving off " + server);
-            // Volumes that are well feel it, too: it is said of the device.
+            // These have findings of their own; a full device also affects healthy volumes.
             case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_) -> Optional.empty();
         };
     }
@@ -111,7 +111,7 @@ public final class ClusterDiagnosis {
         return server.equals(asked) ? Optional.of(headline) : Optional.empty();
     }
 
-    /** The volumes that feel a cause, and what is said of one for all that feel it alike. */
+    /** The volumes that one cause affects, with one example finding per urgency. */
     private static final class Felt {
         private final Map<Urgency, List<String>> volumes = new TreeMap<>();
         private final Map<Urgency, Finding> examples = new TreeMap<>();

@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The servers and devices against which volumes are explained.
+ * The state of servers and devices that a diagnosis is based on.
  *
- * @param usage what is placed on each device
- * @param problems what the leader knows of servers beyond the tables
- * @param reports what living servers have said last
- * @param history since when things are so
+ * @param usage the mirrors and bytes placed on each device
+ * @param problems problems that the metadata leader knows of and that are not in the tables
+ * @param reports the latest heartbeat reports of live servers
+ * @param history recent cluster events, used to date findings
  */
 public record ClusterTables(
         Map<ServerId, ServerRow> servers,
@@ -37,10 +37,10 @@ public record ClusterTables(
         Collection<ServerReport> reports,
         History history) {
 
-    /** With less free than this a device counts as full, as in the alerts. */
+    /** A device with less free space counts as full. The alerts use the same threshold. */
     private static final long FULL_BYTES = 1 << 20;
 
-    /** The tables as the metadata group answered them. */
+    /** Builds the state from the metadata group's answer, without history. */
     public static ClusterTables of(Answer.Servers answer, ClusterSettings settings) {
         Map<ServerId, ServerRow> servers = new LinkedHashMap<>();
         answer.servers().forEach(row -> servers.put(row.id(), row));
@@ -61,12 +61,12 @@ public record ClusterTables(
                 History.NONE);
     }
 
-    /** The same with what the cluster remembers. */
+    /** A copy with the given history. */
     public ClusterTables with(History known) {
         return new ClusterTables(servers, devices, usage, settings, problems, reports, known);
     }
 
-    /** The same, had this server just left. */
+    /** A copy in which the given server is down. */
     ClusterTables without(ServerId server) {
         Map<ServerId, ServerRow> left = new LinkedHashMap<>(servers);
         left.computeIfPresent(server, (_, row) -> row.withState(ServerState.EXPIRED));
@@ -85,7 +85,7 @@ public record ClusterTables(
                 .isPresent();
     }
 
-    /** Bytes that clients may still write there; empty if its server has not said it. */
+    /** The bytes that clients can still write to a device; empty if its server has not reported. */
     OptionalLong free(DeviceId device) {
         return reports.stream()
                 .flatMap(report -> report.devices().stream())
@@ -102,13 +102,13 @@ public record ClusterTables(
                 && reports.stream().noneMatch(report -> report.opens(key));
     }
 
-    /** Whether writes there fail for want of space, or will in a moment. */
+    /** Whether writes to a device fail for lack of space, or soon will. */
     boolean full(DeviceId device) {
         OptionalLong free = free(device);
         return well(device) && free.isPresent() && free.getAsLong() < FULL_BYTES;
     }
 
-    /** Whether its server uses another device in the same place. */
+    /** Whether the device's server has another online device at the same path. */
     boolean isReplaced(DeviceId device) {
         return Optional.ofNullable(devices.get(device)).stream()
                 .flatMap(old ->
@@ -117,7 +117,7 @@ public record ClusterTables(
                 .anyMatch(other -> !other.id().equals(device) && well(other.id()));
     }
 
-    /** Whether a mirror there can be read and written now. */
+    /** Whether a mirror at this location can be read and written now. */
     boolean reachable(LocationRow location) {
         return alive(location.server()) && well(location.device());
     }
@@ -126,7 +126,7 @@ public record ClusterTables(
         return Optional.ofNullable(servers.get(server)).filter(ServerRow::draining).isPresent();
     }
 
-    /** Devices of a server, in the order of the tables. */
+    /** The devices of a server, in table order. */
     List<DeviceRow> devicesOf(ServerId server) {
         return devices.values().stream().filter(row -> row.server().equals(server)).toList();
     }

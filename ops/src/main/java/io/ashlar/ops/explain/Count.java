@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Numbers and lists as people say them. */
+/** Formats counts, lists and durations as English phrases. */
 final class Count {
 
-    /** Things are named up to this many. */
+    /** The number of names shown before a list is abbreviated. */
     private static final int NAMED = 5;
 
     private Count() {}
@@ -30,9 +30,9 @@ final class Count {
                 + names.getLast();
     }
 
-    /** The first few by their names, the rest counted. */
+    /** Lists the first few names and counts the rest. */
     static String names(List<String> all, String noun) {
-        if (all.size() <= NAMED + 1) { // nobody wants to read "and 1 other"
+        if (all.size() <= NAMED + 1) { // avoids "and 1 other"
             return list(all);
         }
         List<String> named = new ArrayList<>(all.subList(0, NAMED));
@@ -40,7 +40,7 @@ final class Count {
         return list(named);
     }
 
-    /** In the largest unit that leaves no rest. */
+    /** Formats a duration in the largest unit that divides it evenly. */
     static String duration(Duration time) {
         long seconds = time.toSeconds();
         if (seconds >= 3600 && seconds % 3600 == 0) {

@@ -4,12 +4,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * All that there is to say of one volume, server or device.
+ * The diagnosis of one subject, such as a volume, a server or the metadata group.
  *
  * @param subject for example {@code volume db}
- * @param urgency that of the worst finding
- * @param findings the worst first; empty if all is well
- * @param outlook what one more loss would mean now
+ * @param urgency the urgency of the worst finding
+ * @param findings the most urgent first; empty if the subject is healthy
+ * @param outlook the effect that one more failure would have
  */
 public record Explanation(String subject, Urgency urgency, List<Finding> findings, String outlook) {
 

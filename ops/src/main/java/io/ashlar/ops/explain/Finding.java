@@ -3,13 +3,13 @@ package io.ashlar.ops.explain;
 import java.util.Optional;
 
 /**
- * One thing that is not as it should be.
+ * One problem in a diagnosis.
  *
- * @param what the state
- * @param why the cause, as far as the tables know it
- * @param doing what the system does about it by itself
- * @param todo what an operator can do; empty if nothing is needed
- * @param sinceMillis when it began, in ms since 1970, if the cluster remembers
+ * @param what the symptom
+ * @param why the cause, as far as the metadata shows it
+ * @param doing what the cluster does about it automatically
+ * @param todo what an operator can do; empty if no action is needed
+ * @param sinceMillis when it began, in ms since 1970, if an event records that
  */
 public record Finding(
         Urgency urgency,
@@ -19,12 +19,12 @@ public record Finding(
         String todo,
         Optional<Long> sinceMillis) {
 
-    /** One that began at a time that nobody remembers. */
+    /** Creates a finding with an unknown start time. */
     Finding(Urgency urgency, String what, String why, String doing, String todo) {
         this(urgency, what, why, doing, todo, Optional.empty());
     }
 
-    /** The same with its beginning. */
+    /** A copy with the given start time. */
     Finding since(Optional<Long> millis) {
         return new Finding(urgency, what, why, doing, todo, millis);
     }

@@ -9,20 +9,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What is wrong with the metadata group, by what its peers say. */
+/** Diagnoses the metadata group from the states that its peers report. */
 public final class GroupDiagnosis {
 
-    /** One that has not answered yet is given the benefit of the doubt. */
+    /** The roles that count towards the quorum. A peer that has not answered yet is assumed to. */
     private static final Set<PeerState.Role> DOING =
             EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
     private GroupDiagnosis() {}
 
     /**
-     * Explains a group in which somebody leads; empty if all its peers do their part.
+     * Explains a group that has a leader; empty if all its peers participate.
      *
      * @param members its peers, as {@code id@host:port}
-     * @param said what was heard of them; of some perhaps nothing yet
+     * @param said the states of the peers; some may be missing
      */
     static Optional<Explanation> of(List<String> members, List<PeerState> said) {
         Map<String, PeerState> away = new LinkedHashMap<>();
@@ -45,9 +45,9 @@ public final class GroupDiagnosis {
                                 "The other metadata peers continue without it.",
                                 peer.role() == PeerState.Role.SILENT
                                         ? "Check its machine, and restart the peer if it stays"
-                                              + " unresponsive."
+                                                + " unresponsive."
                                         : "Restart it. If its disk is lost, restart it with an"
-                                              + " empty --dir.")));
+                                                + " empty --dir.")));
         return findings.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -56,8 +56,8 @@ public final class GroupDiagnosis {
                                 findings,
                                 spare <= 0
                                         ? "If one more metadata peer fails, the group loses its"
-                                              + " quorum: no changes and no failovers. Healthy"
-                                              + " volumes would keep serving I/O."
+                                                + " quorum: no changes and no failovers. Healthy"
+                                                + " volumes would keep serving I/O."
                                         : "The group tolerates the failure of "
                                                 + Count.of(spare, "more peer")
                                                 + "."));
@@ -75,8 +75,8 @@ public final class GroupDiagnosis {
                                 "Volumes with healthy mirrors keep serving I/O.",
                                 said.stream().anyMatch(peer -> !counts(peer))
                                         ? "Start the metadata peers that are down: the group needs"
-                                              + " a majority. If a majority is permanently lost,"
-                                              + " use 'ashlar metadata override'."
+                                                + " a majority. If a majority is permanently lost,"
+                                                + " use 'ashlar metadata override'."
                                         : "")),
                 "");
     }

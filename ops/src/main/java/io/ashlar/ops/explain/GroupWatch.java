@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What metadata peers say of themselves, asked anew every few seconds. Never waits, and repeats
- * what it knows until all have answered or had the time to. For one thread.
+ * Polls the states of the metadata peers, at most every four seconds and without blocking. The
+ * previous result is returned until all peers have answered or the poll has timed out. Not
+ * thread-safe.
  */
 public final class GroupWatch {
 
@@ -20,12 +21,12 @@ public final class GroupWatch {
     private long began;
     private List<PeerState> last = List.of();
 
-    /** Asks nothing yet. */
+    /** Creates the watch. The first poll starts with the first call of {@link #peers}. */
     public GroupWatch(MetadataGroup group) {
         this.group = group;
     }
 
-    /** What was last heard of each peer; empty at first. */
+    /** The last known state of each peer; empty until the first poll ends. */
     public List<PeerState> peers() {
         boolean late = System.nanoTime() - began > PATIENCE_NANOS;
         survey.filter(s -> late || s.over().isDone()).ifPresent(s -> last = s.peers());

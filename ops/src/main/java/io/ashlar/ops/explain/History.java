@@ -6,10 +6,10 @@ import io.ashlar.metadata.model.NewsRow;
 import java.util.List;
 import java.util.Optional;
 
-/** Since when things are as they are, as far as the cluster remembers. */
+/** Recent cluster events ({@code news}), used to find out when a problem began. */
 public record History(List<NewsRow> news) {
 
-    /** Of a cluster that remembers nothing. */
+    /** A history without events. */
     public static final History NONE = new History(List.of());
 
     /** Copies the list. */
@@ -17,7 +17,7 @@ public record History(List<NewsRow> news) {
         news = List.copyOf(news);
     }
 
-    /** Since when a cause lasts; in ms since 1970. */
+    /** When a cause began, in ms since 1970. */
     Optional<Long> since(Cause cause, String volume, ClusterTables cluster) {
         return switch (cause) {
             case Cause.ServerGone(ServerId server) -> last(NewsKind.SERVER_GONE, server, "", "");
@@ -31,7 +31,7 @@ public record History(List<NewsRow> news) {
         };
     }
 
-    /** The newest row of a kind; what is empty does not matter. */
+    /** The time of the newest matching event. An empty string matches any value. */
     Optional<Long> last(NewsKind kind, ServerId server, String other, String volume) {
         return news.reversed().stream()
                 .filter(row -> row.kind() == kind && row.server().equals(server.name()))

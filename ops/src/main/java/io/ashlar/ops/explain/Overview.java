@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A whole cluster as its metadata group describes it, and what is wrong there.
+ * The state of a whole cluster and its diagnosis, for {@code ashlar explain} and the console.
  *
- * @param cluster the tables against which volumes are explained
- * @param troubles the worst first
- * @param unexplained how many volumes are short of mirrors and were not looked into
+ * @param cluster the state of servers and devices
+ * @param troubles the explanations, the most urgent first
+ * @param unexplained the number of degraded volumes that were not examined
  */
 public record Overview(
         ClusterTables cluster,
@@ -29,17 +29,17 @@ public record Overview(
         List<Explanation> troubles,
         long unexplained) {
 
-    /** Events that are looked through for when something began. */
+    /** The number of recent events that are searched for start times. */
     private static final int REMEMBERED = 1000;
 
-    /** So many tell the causes; a look at each costs the group a question. */
+    /** The maximum number of volumes examined. Each costs a query, and a few show the causes. */
     private static final int LOOKED_INTO = 20;
 
     /**
-     * Asks a metadata group, with a bounded number of questions.
+     * Queries the metadata group and diagnoses the cluster, with a bounded number of queries.
      *
-     * @param peers what its peers say of themselves, asked last; empty if they were not asked
-     * @throws StorageException as the group or its client refuses
+     * @param peers supplies the states of the metadata peers, or an empty list; called last
+     * @throws StorageException if a query fails
      */
     public static Overview ask(MetadataClient metadata, Supplier<List<PeerState>> peers) {
         Answer.Status status = ask(metadata, new Query.ShowStatus(), Answer.Status.class);
@@ -49,7 +49,7 @@ public record Overview(
         List<VolumeRow> unwell = unwell(volumes);
         List<VolumeView> views = new ArrayList<>();
         for (VolumeRow row : unwell.subList(0, Math.min(LOOKED_INTO, unwell.size()))) {
-            // One that was deleted meanwhile is left out.
+            // Skip a volume that was deleted in the meantime.
             if (metadata.ask(new Query.ReadVolume(row.id())) instanceof Answer.Volume(var view)) {
                 views.add(view);
             }
@@ -68,14 +68,14 @@ public record Overview(
                 Math.max(0, unwell.size() - LOOKED_INTO));
     }
 
-    /** What happened last; nothing if the group is of a version that remembers nothing. */
+    /** Reads the recent events; empty if the group runs a version that records none. */
     public static History history(MetadataClient metadata) {
         return metadata.ask(new Query.ReadNews(-REMEMBERED, REMEMBERED)) instanceof Answer.News news
                 ? new History(news.rows())
                 : History.NONE;
     }
 
-    /** Volumes short of mirrors, those with the fewest first; all if the group does not say. */
+    /** The degraded volumes, fewest reachable mirrors first; all if the group reports no health. */
     private static List<VolumeRow> unwell(Answer.Volumes volumes) {
         if (volumes.health().isEmpty()) {
             return volumes.volumes();

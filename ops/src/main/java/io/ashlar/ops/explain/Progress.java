@@ -8,14 +8,14 @@ import java.util.Collection;
 import java.util.Set;
 
 /**
- * How far copies to mirrors that come back are.
+ * The progress of resyncs.
  *
- * @param leftBytes still to be copied
- * @param copiedBytes a second
+ * @param leftBytes bytes still to copy
+ * @param copiedBytes bytes copied per second
  */
 record Progress(long leftBytes, long copiedBytes) {
 
-    /** Of these volumes together, as their coordinators reported. */
+    /** Sums the progress that the coordinators of these volumes have reported. */
     static Progress of(Collection<ServerReport> reports, Set<String> volumes) {
         long left = 0;
         long copied = 0;
@@ -30,7 +30,7 @@ record Progress(long leftBytes, long copiedBytes) {
         return new Progress(left, copied);
     }
 
-    /** What follows the sentence that somebody copies; empty if there is nothing to say. */
+    /** A sentence with the remaining bytes and time, after a space; empty if nothing remains. */
     String words() {
         if (leftBytes == 0) {
             return "";

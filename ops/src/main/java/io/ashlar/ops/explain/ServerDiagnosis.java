@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What is wrong with a server and its devices, and which volumes would feel its loss. */
+/** Diagnoses a server and its devices, and predicts the effect of its failure on volumes. */
 public final class ServerDiagnosis {
 
     private static final Set<String> SAID_OF_SERVERS = Set.of(Problem.UNREACHABLE, Problem.STUCK);
@@ -26,14 +26,14 @@ public final class ServerDiagnosis {
     /**
      * Explains a server.
      *
-     * @param volumes those with a mirror there, or all
+     * @param volumes at least the volumes with a mirror on it
      */
     public static Explanation of(ServerId server, ClusterTables cluster, List<VolumeView> volumes) {
         ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
         return Explanation.of("server " + server, diagnosis.findings(), diagnosis.outlook(volumes));
     }
 
-    /** What is wrong with a server besides what volumes feel of it. */
+    /** The findings for a server, except for causes that were already reported through volumes. */
     static List<Finding> own(ServerId server, ClusterTables cluster, Set<Cause> felt) {
         ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
         List<Finding> findings = new ArrayList<>();
@@ -62,7 +62,7 @@ public final class ServerDiagnosis {
         return findings;
     }
 
-    /** What that means for all volumes with a mirror there. */
+    /** The finding for a full device, which applies to all volumes with a mirror on it. */
     static Finding full(ServerId server, String path) {
         return new Finding(
                 Urgency.AT_RISK,
@@ -72,7 +72,7 @@ public final class ServerDiagnosis {
                 "Trim or delete volumes, or add a device or a server and drain this one.");
     }
 
-    /** Their message has the cause and the remedy. */
+    /** Converts a problem, whose message already contains the cause and the remedy. */
     private static Finding told(Problem problem) {
         return new Finding(
                 problem.kind().equals(Problem.UNREACHABLE) ? Urgency.DEGRADED : Urgency.NOTICE,

@@ -1,15 +1,15 @@
 package io.ashlar.ops.explain;
 
-/** How soon somebody should look, the worst first. */
+/** How urgently a finding needs attention, the most urgent first. */
 public enum Urgency {
-    /** Clients wait or have lost something. */
+    /** Client I/O is blocked, or data was lost. */
     STOPPED,
-    /** One more loss stops clients, or loses data. */
+    /** One more failure would block I/O or lose data. */
     AT_RISK,
-    /** Fewer copies than wanted; more than one is left. */
+    /** Fewer mirrors than configured are usable, but more than one. */
     DEGRADED,
-    /** Worth knowing; nobody has to act. */
+    /** Informational; no action is needed. */
     NOTICE,
-    /** All is as it should be. */
+    /** No problem. */
     HEALTHY
 }

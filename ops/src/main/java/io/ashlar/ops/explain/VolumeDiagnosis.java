@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds out what a volume lacks, extent by extent, and says each cause once. */
+/** Diagnoses a volume by examining each extent, and reports each cause once. */
 public final class VolumeDiagnosis {
 
     private static final String LAST_RESORT = "'ashlar volume override' promotes a stale mirror.";
@@ -33,7 +33,7 @@ public final class VolumeDiagnosis {
         this.cluster = cluster;
     }
 
-    /** What is wrong with a volume, and what one more loss would mean. */
+    /** Explains a volume's problems and the effect of one more failure. */
     public static Explanation of(VolumeView view, ClusterTables cluster) {
         VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
         diagnosis.look();
@@ -41,7 +41,7 @@ public final class VolumeDiagnosis {
                 "volume " + view.volume().name(), diagnosis.findings(), diagnosis.outlook());
     }
 
-    /** What is wrong with a volume, by cause. */
+    /** The findings for a volume, by cause. */
     static Map<Cause, Finding> causes(VolumeView view, ClusterTables cluster) {
         VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
         diagnosis.look();
@@ -51,7 +51,7 @@ public final class VolumeDiagnosis {
         return findings;
     }
 
-    /** How many extents a cause touches, and the worst that it means for one of them. */
+    /** The number of extents that a cause affects, and the highest urgency among them. */
     private static final class Extents {
         private int count;
         private Urgency worst = Urgency.HEALTHY;
@@ -77,7 +77,7 @@ public final class VolumeDiagnosis {
         fewest = Math.min(fewest, usable);
         Urgency urgency = urgency(usable, wanted);
         for (MirrorId mirror : extent.mirrors()) {
-            // Clients wait for those that have all acknowledged writes, and for no others.
+            // Blocked I/O waits only for in-sync mirrors, which have all acknowledged writes.
             boolean awaited = usable > 0 || extent.inSync().contains(mirror);
             cause(extent, mirror)
                     .ifPresent(cause ->
@@ -175,7 +175,7 @@ public final class VolumeDiagnosis {
                 "See 'ashlar snapshot schedules', or take a snapshot manually.");
     }
 
-    /** One thing to mend, since the last of them left. */
+    /** One finding for several servers that are down, dated by the last failure. */
     private Finding allGone(List<ServerId> servers) {
         return new Finding(
                         Urgency.STOPPED,
@@ -198,7 +198,7 @@ public final class VolumeDiagnosis {
                                 .max(Comparator.naturalOrder()));
     }
 
-    /** Which server is the last to hold something, or how many may fail. */
+    /** Names the servers with an extent's last usable mirror, or says how many may fail. */
     private String outlook() {
         if (fewest == 0) {
             return "";
@@ -310,7 +310,7 @@ public final class VolumeDiagnosis {
     private static String mend(ServerId server, boolean replaced) {
         return replaced
                 ? "The disk has already been replaced. To rebuild its mirrors sooner, lower 'ashlar"
-                      + " settings --repair-after'."
+                        + " settings --repair-after'."
                 : "Check the log of "
                         + server
                         + ", repair or replace the disk, and restart the server.";
@@ -330,7 +330,7 @@ public final class VolumeDiagnosis {
         return "If it is permanently lost, " + LAST_RESORT;
     }
 
-    /** Whether a mirror there was made because another is to go. */
+    /** Whether a mirror on this server was created to replace a retiring one. */
     private boolean isReplacement(ServerId server) {
         return view.extents().stream()
                 .filter(extent -> !extent.retiring().isEmpty())
@@ -357,7 +357,7 @@ public final class VolumeDiagnosis {
         return elsewhere
                 ? "If this lasts " + after + ", the mirror is rebuilt on another server."
                 : "The mirror cannot be rebuilt elsewhere: every other live server already has"
-                      + " one.";
+                        + " one.";
     }
 
     private boolean holdsAll(ServerId server) {

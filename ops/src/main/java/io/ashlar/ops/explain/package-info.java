@@ -1,6 +1,7 @@
 /**
- * Says in words what is wrong, why, what the system does about it and what an operator can do.
- * Pure: the tables in, findings out.
+ * The diagnoses behind {@code ashlar explain} and the console. A finding gives a symptom, its
+ * cause, what the cluster does about it, and what an operator can do. The diagnoses are pure
+ * functions of the metadata; only {@code Overview} and {@code GroupWatch} send queries.
  */
 @NullMarked
 package io.ashlar.ops.explain;

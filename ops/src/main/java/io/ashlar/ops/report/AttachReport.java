@@ -3,14 +3,14 @@ package io.ashlar.ops.report;
 import io.ashlar.common.config.ByteSize;
 
 /**
- * A volume that is attached as a disk of this machine.
+ * The result of attaching a volume as a block device of this machine.
  *
- * @param volume its name
- * @param device where it is
- * @param server address of a server that serves it now
- * @param size bytes
- * @param connections to the server
- * @param takenOver whether the device was attached before, and goes on so
+ * @param volume the volume's name
+ * @param device the device path
+ * @param server the address of the connected server
+ * @param size the size in bytes
+ * @param connections the number of connections to the server
+ * @param takenOver whether the device was already attached and was only taken over
  */
 public record AttachReport(
         String volume, String device, String server, long size, int connections, boolean takenOver)

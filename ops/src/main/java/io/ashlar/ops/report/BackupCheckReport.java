@@ -2,10 +2,10 @@ package io.ashlar.ops.report;
 
 import java.util.List;
 
-/** Whether backups can be restored. */
+/** The result of verifying backups. */
 public record BackupCheckReport(List<Checked> backups) implements Report {
 
-    /** A backup and what is wrong with it: nothing if it can be restored. */
+    /** A backup and its damage; {@code damage} is empty if it can be restored. */
     public record Checked(String volume, String name, List<String> damage) {}
 
     @Override

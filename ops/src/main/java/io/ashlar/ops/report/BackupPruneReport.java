@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What a pruning did.
+ * The result of pruning a volume's backups.
  *
- * @param deleted the names of backups
- * @param bytes of free space that the store has gained
- * @param dryRun whether this only says what would be deleted
+ * @param deleted the names of the deleted backups
+ * @param bytes the space freed in the store
+ * @param dryRun whether nothing was actually deleted
  */
 public record BackupPruneReport(String volume, List<String> deleted, long bytes, boolean dryRun)
         implements Report {
-    /** Of a pruning that took place. */
+    /** Creates the report of a real run. */
     public BackupPruneReport(String volume, List<String> deleted, long bytes) {
         this(volume, deleted, bytes, false);
     }

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a repair did.
+ * The result of repairing a volume's backups.
  *
  * @param created the name of the new backup; empty if nothing was damaged
- * @param repaired the names of the backups that were damaged and are sound now
+ * @param repaired the names of the backups that were damaged and are now intact
  * @param damaged the backups that are still damaged
  */
 public record BackupRepairReport(

@@ -4,21 +4,21 @@ import io.ashlar.common.config.ByteSize;
 import java.util.List;
 
 /**
- * Backups, those of a volume together and the oldest first.
+ * A list of backups, grouped by volume and oldest first.
  *
  * @param damaged the backups whose roots cannot be read
  */
 public record BackupsReport(List<Backup> backups, List<BackupCheckReport.Checked> damaged)
         implements Report {
     /**
-     * One of them.
+     * One backup.
      *
      * @param at when its snapshot was taken
-     * @param size of the volume, in bytes
-     * @param data bytes that are not zeros
-     * @param sent bytes that were stored for it; the rest it shares with earlier ones
+     * @param size the size of the volume in bytes
+     * @param data the number of non-zero bytes
+     * @param sent the bytes stored for this backup; the rest is shared with earlier ones
      * @param cluster the id of the volume's cluster
-     * @param volumeId tells the volume from others that have had its name
+     * @param volumeId distinguishes volumes that have had the same name
      */
     public record Backup(
             String volume,
@@ -29,13 +29,13 @@ public record BackupsReport(List<Backup> backups, List<BackupCheckReport.Checked
             long sent,
             String cluster,
             long volumeId) {
-        /** Of an unknown cluster. */
+        /** Creates an entry without a cluster id and volume id. */
         public Backup(String volume, String name, String at, long size, long data, long sent) {
             this(volume, name, at, size, data, sent, "", 0);
         }
     }
 
-    /** Of backups that are all readable. */
+    /** Creates a list without damaged backups. */
     public BackupsReport(List<Backup> backups) {
         this(backups, List.of());
     }

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What a short load measured.
+ * The results of a short benchmark.
  *
- * @param volume its name
- * @param uri where it was attached
- * @param loads one row a load
+ * @param volume the volume's name
+ * @param uri the NBD URI that was used
+ * @param loads one entry per workload
  */
 public record BenchReport(String volume, String uri, List<Load> loads) implements Report {
 
@@ -21,12 +21,12 @@ public record BenchReport(String volume, String uri, List<Load> loads) implement
     }
 
     /**
-     * One load.
+     * The results of one workload.
      *
-     * @param name what was asked for
-     * @param iops requests a second
-     * @param mibPerSecond bytes
-     * @param microseconds latency by percentile, as {@code 99.0}
+     * @param name a description of the workload
+     * @param iops requests per second
+     * @param mibPerSecond throughput
+     * @param microseconds latency by percentile, with keys such as {@code 99.0}
      */
     public record Load(
             String name,
@@ -62,7 +62,7 @@ public record BenchReport(String volume, String uri, List<Load> loads) implement
         return "%,.0f".formatted(load.microseconds().getOrDefault(percentile, 0.0));
     }
 
-    /** Logarithmic: a quarter of the width or so is a factor of ten. */
+    /** A bar on a logarithmic scale: a fifth of the width is a factor of ten. */
     private static String bar(double microseconds) {
         double decades = Math.log10(Math.max(10, microseconds)) - 1;
         return "#".repeat((int) Math.min(WIDTH, 1 + decades / DECADES * (WIDTH - 1)));

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Whether the mapping tables fit together, and to what devices hold.
+ * The result of checking the mapping tables for consistency and against the devices.
  *
- * @param volumes how many the tables have
- * @param devicesCompared how many devices told of themselves, of {@code devices}
- * @param mirrorsCompared how many mirrors were looked for there
- * @param findings what does not agree
+ * @param volumes the number of volumes in the tables
+ * @param devicesCompared how many of the {@code devices} were described and compared
+ * @param mirrorsCompared the number of mirrors compared
+ * @param findings the mismatches
  */
 public record CheckReport(
         int volumes, int devicesCompared, int devices, int mirrorsCompared, List<Finding> findings)
@@ -21,9 +21,9 @@ public record CheckReport(
     }
 
     /**
-     * Something that does not agree.
+     * One mismatch.
      *
-     * @param volume its name, or the path of a device
+     * @param volume the volume's name, or the path of a device
      */
     public record Finding(String volume, String text) {}
 

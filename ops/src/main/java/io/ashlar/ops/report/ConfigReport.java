@@ -3,11 +3,11 @@ package io.ashlar.ops.report;
 import java.util.List;
 
 /**
- * What {@code ashlar config check} found.
+ * The result of {@code ashlar config check}.
  *
- * @param file that was read
- * @param command whose options it has
- * @param mistakes each with its line
+ * @param file the file that was checked
+ * @param command the command whose options it contains
+ * @param mistakes the errors, each with its line number
  */
 public record ConfigReport(String file, String command, List<String> mistakes) implements Report {
 

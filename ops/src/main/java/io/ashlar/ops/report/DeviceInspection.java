@@ -4,16 +4,16 @@ import io.ashlar.common.config.ByteSize;
 import java.util.List;
 
 /**
- * A device as it was left.
+ * The on-disk state of a device that is not in use.
  *
- * @param capacity what its log may take, in bytes
- * @param free of that, in segments that nothing is kept in
- * @param clean whether it was closed in order
+ * @param capacity the maximum size of its log in bytes
+ * @param free the bytes in unused segments
+ * @param clean whether it was closed cleanly
  * @param failed whether a write or sync had failed
- * @param bootId of the machine when it was last opened
- * @param nextRecord number after the last whole record of its log
- * @param syncedThrough number through which the log was synced, as far as anything says
- * @param mirrors in order of their ids
+ * @param bootId the machine's boot id when the device was last opened
+ * @param nextRecord the number that follows the last complete log record
+ * @param syncedThrough the highest record number that is known to have been synced
+ * @param mirrors its mirrors, ordered by id
  */
 public record DeviceInspection(
         String device,
@@ -29,25 +29,25 @@ public record DeviceInspection(
         implements Report {
 
     /**
-     * A mirror on it: with these the mapping tables can be rebuilt.
+     * A mirror on the device, with the data needed to rebuild the mapping tables.
      *
      * @param volumeSize in bytes
-     * @param extentIndex its place in the volume
+     * @param extentIndex the extent's index in the volume
      * @param extentSize in bytes
-     * @param epoch of its newest change
-     * @param seq of its newest change
+     * @param epoch the epoch of its newest change
+     * @param seq the sequence number of its newest change
      * @param accepted the highest epoch it has accepted
      * @param suspect whether it may have lost unflushed data
-     * @param inSync whether it was a member of the last in-sync set that it heard of
-     * @param setVersion version of that set
-     * @param members of that set
+     * @param inSync whether it belongs to the last in-sync set that it has recorded
+     * @param setVersion the version of that set
+     * @param members the members of that set
      * @param history the extent's epochs
-     * @param staleBlocks those of an unfinished resync
-     * @param dataBlocks those that have bytes
-     * @param zeroBlocks allocated zeros
-     * @param lostBlocks known to be damaged
-     * @param snapshots that it has, in order
-     * @param oldBlocks those with bytes that only snapshots need
+     * @param staleBlocks blocks that an unfinished resync has yet to copy
+     * @param dataBlocks blocks that contain data
+     * @param zeroBlocks allocated blocks of zeros
+     * @param lostBlocks blocks that are known to be damaged
+     * @param snapshots its snapshots, in order
+     * @param oldBlocks data blocks that only snapshots need
      */
     public record Mirror(
             long id,
@@ -72,10 +72,10 @@ public record DeviceInspection(
             List<Snapshot> snapshots,
             long oldBlocks) {}
 
-    /** A snapshot of a mirror: its id, and the position of the extent that it is of. */
+    /** A snapshot on a mirror: its id, and its snapshot point as epoch and sequence number. */
     public record Snapshot(long id, long epoch, long seq) {}
 
-    /** An epoch and the first seq that was given out in it. */
+    /** An epoch and its first sequence number. */
     public record Epoch(long epoch, long first) {}
 
     @Override

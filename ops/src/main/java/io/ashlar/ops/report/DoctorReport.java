@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What will make trouble, or makes it already.
+ * The result of {@code ashlar doctor}.
  *
- * @param checked what was looked at
- * @param problems each with its remedy; of the kinds disk, port, server, version, limit, clock,
- *     certificate, metadata, and those of {@link StatusReport}
+ * @param checked the names of the checks that ran
+ * @param problems the warnings, each with its remedy. Their kinds are disk, port, server, version,
+ *     limit, clock, certificate, metadata, and those of {@link StatusReport}.
  */
 public record DoctorReport(List<String> checked, List<Warning> problems) implements Report {
 

@@ -4,20 +4,20 @@ import io.ashlar.metadata.model.Problem;
 import java.util.List;
 
 /**
- * Something was done that leaves nothing to show.
+ * The confirmation of a command that has no other output.
  *
- * @param done what, for example {@code deleted}
- * @param name to what
- * @param problems what stands in the way of its effect
+ * @param done the action, for example {@code deleted}
+ * @param name the object of the action
+ * @param problems problems that keep the action from taking effect
  */
 public record DoneReport(String done, String name, List<Warning> problems) implements Report {
 
-    /** It was done, and nothing stands in the way. */
+    /** Creates a confirmation without problems. */
     public DoneReport(String done, String name) {
         this(done, name, List.of());
     }
 
-    /** It was done, and the group knows of these problems with it. */
+    /** Creates a confirmation with the problems that the metadata group reported. */
     public static DoneReport of(String done, String name, List<Problem> problems) {
         return new DoneReport(done, name, Warning.of(problems));
     }

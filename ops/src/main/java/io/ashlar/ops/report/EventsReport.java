@@ -9,27 +9,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What has happened, the oldest first. */
+/** A list of cluster events, oldest first. */
 public record EventsReport(List<Event> events) implements Report {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
 
     /**
-     * One of them.
+     * One cluster event.
      *
-     * @param number grows by one from each to the next
-     * @param at when, by the clock of the metadata group's leader
-     * @param kind for scripts, for example {@code server-gone}; later versions know more kinds
-     * @param volume that it concerns, or empty
-     * @param server that it concerns, or empty
-     * @param message the same for people
+     * @param number its sequence number, which increases by one per event
+     * @param at its time, by the metadata leader's clock
+     * @param kind an identifier for scripts, such as {@code server-gone}; later versions may add
+     *     kinds
+     * @param volume the affected volume, or empty
+     * @param server the affected server, or empty
+     * @param message a human-readable description
      */
     public record Event(
             long number, String at, String kind, String volume, String server, String message)
             implements Report {
 
-        /** Of a row of the tables. */
+        /** Converts a stored event. */
         public static Event of(NewsRow row) {
             return new Event(
                     row.number(),
@@ -46,12 +47,12 @@ public record EventsReport(List<Event> events) implements Report {
         }
     }
 
-    /** Of rows of the tables. */
+    /** Converts stored events. */
     public static EventsReport of(List<NewsRow> rows) {
         return new EventsReport(rows.stream().map(Event::of).toList());
     }
 
-    /** What a row says, in a sentence without its end. */
+    /** Describes an event in one sentence, without a full stop. */
     public static String message(NewsRow row) {
         String device = "device " + row.other() + " of " + row.server();
         return switch (row.kind()) {

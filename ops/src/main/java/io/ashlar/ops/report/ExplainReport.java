@@ -11,10 +11,10 @@ import java.util.Locale;
 import java.util.StringJoiner;
 
 /**
- * What is wrong, why, what happens by itself and what to do.
+ * The output of {@code ashlar explain}.
  *
- * @param explanations the worst first
- * @param more how many volumes are short of mirrors and not explained here
+ * @param explanations the most urgent first
+ * @param more the number of degraded volumes that are not explained here
  */
 public record ExplainReport(List<Explanation> explanations, long more) implements Report {
 

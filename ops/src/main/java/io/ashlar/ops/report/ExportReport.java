@@ -4,20 +4,21 @@ import io.ashlar.common.config.ByteSize;
 import java.util.List;
 
 /**
- * What was taken off a device.
+ * The result of exporting a volume's mirrors from a device to an image file.
  *
- * @param image the file
- * @param size of the image, in bytes
- * @param mirrors whose blocks are in it
- * @param missingExtents places in the volume that this device has no mirror of
- * @param behind whether others may hold newer acknowledged writes, as far as the device knows
- * @param badBlocks damaged blocks: left out, zeros in the image unless something was there
- * @param missingOrigins snapshots from which a clone inherits blocks, and which none of the given
- *     devices has: these blocks are left out
+ * @param image the image file
+ * @param size the size of the image in bytes
+ * @param mirrors the ids of the exported mirrors
+ * @param missingExtents the indexes of extents that have no mirror on this device
+ * @param behind whether, according to the device, other mirrors may hold newer acknowledged writes
+ * @param badBlocks damaged blocks, which were skipped; the image has zeros or its earlier content
+ *     there
+ * @param missingOrigins parent snapshots of a clone that none of the given devices has; their
+ *     blocks were skipped
  * @param originUnknown whether unwritten blocks were exported as zeros although the device does not
  *     record if the volume is a clone
  * @param originUnverified whether inherited blocks may be older than the clone's, because its label
- *     does not record the position of the origin's snapshot
+ *     does not record the parent's snapshot point
  */
 public record ExportReport(
         String image,
@@ -32,16 +33,16 @@ public record ExportReport(
         implements Report {
 
     /**
-     * A snapshot that is needed and was not found.
+     * A parent snapshot that is needed but was not found.
      *
-     * @param extent the place in the volume for which it is needed
+     * @param extent the index of the extent that needs it
      * @param volume the id of its volume
      * @param snapshot its id
-     * @param blocks how many are left out
+     * @param blocks the number of skipped blocks
      */
     public record MissingOrigin(int extent, long volume, long snapshot, long blocks) {}
 
-    /** Of a volume that is no clone. */
+    /** Creates the report for a volume that is not a clone. */
     public ExportReport(
             String image,
             long size,
@@ -52,7 +53,7 @@ public record ExportReport(
         this(image, size, mirrors, missingExtents, behind, badBlocks, List.of(), false, false);
     }
 
-    /** Whether the image is all of what was asked for. */
+    /** Whether the image is complete. */
     public boolean whole() {
         return missingExtents.isEmpty()
                 && badBlocks.isEmpty()
@@ -81,19 +82,19 @@ public record ExportReport(
         if (originUnknown) {
             text.append(
                     "warning: an earlier version wrote the label, which does not say whether the"
-                        + " volume is a clone; if it is, its inherited blocks are zeros in the"
-                        + " image\n");
+                            + " volume is a clone; if it is, its inherited blocks are zeros in the"
+                            + " image\n");
         }
         if (originUnverified) {
             text.append(
                     "the clone was labelled during an upgrade, without the position of its origin's"
-                        + " snapshot: the inherited blocks may come from an abandoned attempt at"
-                        + " that snapshot\n");
+                            + " snapshot: the inherited blocks may come from an abandoned attempt at"
+                            + " that snapshot\n");
         }
         if (behind) {
             text.append(
                     "this mirror was not in sync when the device was last used: another mirror may"
-                        + " hold newer writes\n");
+                            + " hold newer writes\n");
         }
         return text.append(
                         "exported mirrors %s to %s (%s)"

@@ -1,13 +1,13 @@
 package io.ashlar.ops.report;
 
 /**
- * A volume that was handed over.
+ * The result of handing a volume over to another coordinator.
  *
- * @param volume its name
- * @param from which server
- * @param to which server
- * @param epoch under which it is served now
- * @param seconds from the command to the new lease; its clients waited for less
+ * @param volume the volume's name
+ * @param from the previous coordinator
+ * @param to the new coordinator
+ * @param epoch the epoch of the new lease
+ * @param seconds the time from the command to the new lease; clients stalled for less
  */
 public record HandoverReport(String volume, String from, String to, long epoch, double seconds)
         implements Report {

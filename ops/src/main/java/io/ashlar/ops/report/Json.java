@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 
-/** The JSON form of reports, in which fields are only ever added. */
+/** Serializes reports as JSON. Fields may be added, but never renamed or removed. */
 public final class Json {
 
     private static final ObjectMapper TERSE =
@@ -15,12 +15,12 @@ public final class Json {
 
     private Json() {}
 
-    /** For a terminal. */
+    /** Serializes a value with indentation. */
     public static String text(Object value) {
         return write(INDENTED, value);
     }
 
-    /** In one line. */
+    /** Serializes a value on one line. */
     public static String line(Object value) {
         return write(TERSE, value);
     }

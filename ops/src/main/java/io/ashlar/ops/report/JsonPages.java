@@ -7,12 +7,12 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The JSON form of a report with one long list and its cursor, made page by page. */
+/** Serializes a report with one long list and a cursor incrementally, page by page. */
 public final class JsonPages {
     private final StringWriter text = new StringWriter();
     private final JsonGenerator json;
 
-    /** Of a report whose list has this name. */
+    /** Starts a report whose list field has the given name. */
     public JsonPages(String list) {
         try {
             json = Json.INDENTED.createGenerator(text);
@@ -23,7 +23,7 @@ public final class JsonPages {
         }
     }
 
-    /** The text up to the last of these rows. */
+    /** Appends rows and returns the text produced since the last call. */
     public String page(List<?> rows) {
         try {
             for (Object row : rows) {
@@ -35,7 +35,7 @@ public final class JsonPages {
         }
     }
 
-    /** The rest, with the name after which there may be more. */
+    /** Ends the report with the cursor {@code next}, and returns the remaining text. */
     public String end(Optional<String> next) {
         try {
             json.writeEndArray();

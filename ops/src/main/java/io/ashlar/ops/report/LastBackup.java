@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * A volume's last good backup, scheduled or manual, as the metadata group has recorded it.
  *
- * @param name of the backup in its store
+ * @param name the backup's name in its store
  * @param at when its snapshot was requested
  * @param ageSeconds how long ago that was, by the leader's clock
  */
 public record LastBackup(String name, String store, String at, long ageSeconds) {
-    /** Of the answer for one volume. */
+    /** Extracts it from the answer to a query for one volume. */
     static Optional<LastBackup> of(Answer.Jobs answer) {
         return answer.backups().stream()
                 .findFirst()

@@ -4,15 +4,16 @@ import io.ashlar.metadata.model.Problem;
 import java.util.List;
 
 /**
- * Who leads the metadata group now.
+ * The result of transferring the leadership of the metadata group.
  *
- * @param leader where it listens
- * @param seconds the longest that the group let a question wait meanwhile; 0 if it led before
- * @param problems what the group does not bear now
+ * @param leader the address of the leader
+ * @param seconds the longest query latency during the transfer; 0 if the peer was already the
+ *     leader
+ * @param problems warnings about reduced fault tolerance
  */
 public record LeadReport(String leader, double seconds, List<Warning> problems) implements Report {
 
-    /** With what the group says of itself. */
+    /** Creates the report with the problems that the metadata group reported. */
     public static LeadReport of(String leader, double seconds, List<Problem> problems) {
         return new LeadReport(leader, seconds, Warning.of(problems));
     }

@@ -2,7 +2,7 @@ package io.ashlar.ops.report;
 
 import java.util.List;
 
-/** Text that is meant for a file. */
+/** Plain lines of output, meant to be redirected to a file. */
 public record LinesReport(List<String> lines) implements Report {
 
     /** Copies the list. */

@@ -1,9 +1,9 @@
 package io.ashlar.ops.report;
 
 /**
- * What is to be kept of a snapshot.
+ * A snapshot's mark, against which changes can be computed after the snapshot is deleted.
  *
- * @param mark for {@code ashlar snapshot diff}
+ * @param mark an argument for {@code ashlar snapshot diff}
  */
 public record MarkReport(String mark) implements Report {
 

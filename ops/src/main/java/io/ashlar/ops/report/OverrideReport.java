@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * What an operator's override loses, and whether it was done.
+ * The preview or result of an operator's override of an in-sync set, with the possible loss.
  *
- * @param volume its name
- * @param extent its id
- * @param index its place in the volume
- * @param mirror who is to go on
- * @param done whether it was accepted; else nothing was changed
- * @param mirrors all of the extent's
+ * @param volume the volume's name
+ * @param extent the extent's id
+ * @param index the extent's index in the volume
+ * @param mirror the id of the promoted mirror
+ * @param done whether the override was applied; otherwise nothing was changed
+ * @param mirrors all mirrors of the extent
  */
 public record OverrideReport(
         String volume, long extent, int index, long mirror, boolean done, List<Mirror> mirrors)

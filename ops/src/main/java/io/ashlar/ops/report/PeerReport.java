@@ -1,13 +1,13 @@
 package io.ashlar.ops.report;
 
 /**
- * A metadata peer.
+ * The state of one metadata peer.
  *
  * @param peer as {@code id@host:port}
- * @param reachable whether it answers whoever runs the command
- * @param role leader, follower, new (without a vote yet), busy, silent, refusing or unreachable
- * @param caughtUp whether it has all that the group had committed a moment ago
- * @param entriesBehind how much of that it lacks
+ * @param reachable whether it answers the machine that runs the command
+ * @param role leader, follower, new (not voting yet), busy, silent, refusing or unreachable
+ * @param caughtUp whether it has all entries that the group had committed just before
+ * @param entriesBehind how many of those entries it lacks
  */
 public record PeerReport(
         String peer, boolean reachable, String role, boolean caughtUp, long entriesBehind) {

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What the devices of a cluster tell of its volumes.
+ * The result of rebuilding the mapping tables from device descriptions.
  *
- * @param devicesOpen whether it has to be decided if a device is missing
- * @param volumes how many come back
- * @param mirrors how many they have
- * @param questions what the devices cannot prove
- * @param written the file with the tables; empty if there is none
+ * @param devicesOpen whether the operator must still say if devices are missing
+ * @param volumes the number of recoverable volumes
+ * @param mirrors the number of their mirrors
+ * @param questions the volumes that need the operator's decision
+ * @param written the output file; empty if none was written
  */
 public record RebuildReport(
         boolean devicesOpen, int volumes, int mirrors, List<Question> questions, String written)
@@ -22,10 +22,10 @@ public record RebuildReport(
     }
 
     /**
-     * What speaks against a volume.
+     * A volume that needs the operator's decision, with the reasons.
      *
-     * @param acceptable whether it can come back nevertheless
-     * @param answered whether that was decided
+     * @param acceptable whether it can be recovered despite them
+     * @param answered whether the operator has decided
      */
     public record Question(
             long volume, String name, List<String> reasons, boolean acceptable, boolean answered) {
@@ -47,7 +47,7 @@ public record RebuildReport(
         }
     }
 
-    /** Whether something has yet to be decided. */
+    /** Whether a decision is still missing. */
     public boolean open() {
         return devicesOpen || questions.stream().anyMatch(question -> !question.answered());
     }
@@ -80,7 +80,7 @@ public record RebuildReport(
         }
         return open()
                 ? "Nothing is written until every question is decided. Volumes that are left out"
-                      + " are deleted from the devices when their servers start."
+                        + " are deleted from the devices when their servers start."
                 : "--out FILE writes the tables.";
     }
 }

@@ -3,10 +3,10 @@ package io.ashlar.ops.report;
 import java.util.List;
 
 /**
- * Volumes' keys were wrapped anew.
+ * The result of rewrapping volume keys.
  *
- * @param masterKey by this one
- * @param volumes whose keys were wrapped by another one
+ * @param masterKey the master key that now wraps them
+ * @param volumes the volumes whose keys were rewrapped
  */
 public record RekeyReport(String masterKey, List<String> volumes) implements Report {
 

@@ -1,8 +1,8 @@
 package io.ashlar.ops.report;
 
-/** The result of a command: its components are the JSON form, {@link #text()} the other. */
+/** The result of a command. Its record components are the JSON output. */
 public interface Report {
 
-    /** For people: lines, the last without its newline. */
+    /** The human-readable output, without a final newline. */
     String text();
 }

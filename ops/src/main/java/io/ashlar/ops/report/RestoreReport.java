@@ -4,14 +4,14 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 
 /**
- * A backup that was restored.
+ * The result of restoring a backup.
  *
- * @param transfer its fields are those of this report in JSON
- * @param skipped the ranges that could not be read, and are zeros now
+ * @param transfer the totals, which are inlined in the JSON output
+ * @param skipped the ranges that could not be read and now contain zeros
  */
 public record RestoreReport(@JsonUnwrapped TransferReport transfer, List<Range> skipped)
         implements Report {
-    /** In bytes. */
+    /** A range in bytes. */
     public record Range(long offset, long length) {}
 
     @Override

@@ -1,11 +1,11 @@
 package io.ashlar.ops.report;
 
 /**
- * A volume that is again what a snapshot of it shows.
+ * The result of reverting a volume to a snapshot.
  *
  * @param snapshot {@code VOLUME@NAME}
- * @param bytes that had changed since
- * @param before a snapshot of what the volume was until now
+ * @param bytes the bytes that had changed since the snapshot
+ * @param before the snapshot that preserves the content before the revert
  */
 public record RevertReport(String snapshot, long bytes, String before) implements Report {
 

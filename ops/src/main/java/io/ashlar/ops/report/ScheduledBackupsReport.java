@@ -15,30 +15,30 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Backup schedules, the oldest first, and the runners that are alive.
+ * The backup schedules, oldest first, and the live runners.
  *
- * @param problems says so if there are schedules and no runner
+ * @param problems a warning if there are schedules but no runner
  */
 public record ScheduledBackupsReport(
         List<Schedule> schedules, List<Runner> runners, List<Warning> problems) implements Report {
 
     /**
-     * One schedule.
+     * One backup schedule.
      *
-     * @param volumes their names; all are captured at one instant
+     * @param volumes the names of its volumes, which are captured at the same instant
      * @param key the path of the key file on the runners
-     * @param every in seconds
-     * @param period the same for people
+     * @param every the period in seconds
+     * @param period the period in human-readable form
      * @param at the time of day, in UTC, from which periods are counted
      * @param keep the retention; all 0 if nothing is pruned
      * @param state {@code running}, {@code waiting} for a runner, {@code retrying} or {@code idle}
-     * @param runner that is running it now
+     * @param runner the runner that is running it now
      * @param lastGood when the snapshots of the last successful run were requested
      * @param ageSeconds how long ago that was
      * @param overdue whether no run has succeeded for two periods and a minute
      * @param next the next due time
      * @param failures consecutive failed runs
-     * @param failure what went wrong in the last run; empty if nothing did
+     * @param failure the error of the last run; empty if it succeeded
      */
     public record Schedule(
             long id,
@@ -122,7 +122,7 @@ public record ScheduledBackupsReport(
     /** A runner that has a session. */
     public record Runner(String name, boolean busy) {}
 
-    /** Of the leader's answer, for volumes with these names. */
+    /** Builds the report from the leader's answer and the volumes' names. */
     public static ScheduledBackupsReport of(Map<VolumeId, String> names, Answer.Jobs answer) {
         long now = LastBackup.now(answer);
         return new ScheduledBackupsReport(

@@ -9,19 +9,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Schedules of snapshots, the oldest first. */
+/** The snapshot schedules, oldest first. */
 public record SchedulesReport(List<Schedule> schedules) implements Report {
 
     /**
-     * One of them.
+     * One snapshot schedule.
      *
-     * @param volumes their names; all are shown at one instant
-     * @param every in seconds
-     * @param period the same for people
-     * @param at the time of day, in UTC, where the rhythm begins
-     * @param keep so many snapshots of each volume
-     * @param next when the next ones are taken
-     * @param failure why the last could not be taken; empty if they were
+     * @param volumes the names of its volumes, which are captured at the same instant
+     * @param every the period in seconds
+     * @param period the period in human-readable form
+     * @param at the time of day, in UTC, from which periods are counted
+     * @param keep the number of snapshots kept per volume
+     * @param next the next due time
+     * @param failure the error of the last run; empty if it succeeded
      */
     public record Schedule(
             long id,
@@ -50,7 +50,7 @@ public record SchedulesReport(List<Schedule> schedules) implements Report {
         }
     }
 
-    /** Those of the volumes with these names. */
+    /** Builds the report from the schedule rows and the volumes' names. */
     public static SchedulesReport of(
             Map<VolumeId, String> names, List<ScheduleRow> rows, Instant now) {
         return new SchedulesReport(rows.stream().map(row -> Schedule.of(names, row, now)).toList());

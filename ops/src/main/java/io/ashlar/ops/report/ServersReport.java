@@ -15,22 +15,22 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * All servers with their devices, in order of their names.
+ * All servers with their devices, ordered by name.
  *
- * @param problems what an operator should know of them
+ * @param problems warnings about the servers
  */
 public record ServersReport(List<Server> servers, List<Warning> problems) implements Report {
 
     /**
-     * One of them.
+     * One server.
      *
      * @param state {@code alive} or {@code expired}
      * @param peer {@code host:port} for other servers
      * @param nbd {@code host:port} for clients
      * @param draining whether its mirrors are moving elsewhere
-     * @param mirrors how many are placed on its devices
-     * @param version of its software, if it says
-     * @param unreached the living servers that it cannot reach
+     * @param mirrors the number of mirrors on its devices
+     * @param version its software version, if reported
+     * @param unreached the live servers that it cannot reach
      */
     public record Server(
             String name,
@@ -45,10 +45,10 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             List<Unreached> unreached) {}
 
     /**
-     * A living server that another finds no way to.
+     * A live server that another server cannot reach.
      *
-     * @param seconds for how long
-     * @param reason what the last attempt met
+     * @param seconds how long it has been unreachable
+     * @param reason the error of the last attempt
      */
     public record Unreached(String server, long seconds, String reason) {}
 
@@ -57,10 +57,10 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
      *
      * @param capacity in bytes
      * @param state {@code online} or {@code failed}
-     * @param mirrors how many are placed there
-     * @param placed what they may come to hold, in bytes
-     * @param used bytes that are taken, if its server says
-     * @param free bytes that are left, if its server says
+     * @param mirrors the number of mirrors on it
+     * @param placed the provisioned size of those mirrors in bytes
+     * @param used the used bytes, if reported
+     * @param free the free bytes, if reported
      */
     public record Device(
             String id,
@@ -72,7 +72,7 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
             Optional<Long> used,
             Optional<Long> free) {}
 
-    /** The report of the group's answer. */
+    /** Builds the report from the metadata group's answer. */
     public static ServersReport of(Answer.Servers answer) {
         List<DeviceRow> devices = answer.devices();
         List<Usage> usage = answer.usage();

@@ -4,26 +4,26 @@ import io.ashlar.common.config.ByteSize;
 import java.util.List;
 
 /**
- * What changed between two snapshots of a volume.
+ * The differences between two snapshots of a volume.
  *
- * @param from the earlier one, or its mark
- * @param to the later one
- * @param size of the later one, in bytes
- * @param changed bytes, in whole blocks
- * @param mark to be told later what changed since {@code to}
- * @param runs in order
+ * @param from the earlier snapshot, or its mark
+ * @param to the later snapshot
+ * @param size the size of the later snapshot in bytes
+ * @param changed the changed bytes, counted in whole blocks
+ * @param mark the mark of {@code to}, for a later diff
+ * @param runs the changed ranges, ordered by offset
  */
 public record SnapshotDiffReport(
         String from, String to, long size, long changed, String mark, List<Run> runs)
         implements Report {
 
-    /** For people; programs get all. */
+    /** The number of ranges in the text output. The JSON output has all of them. */
     private static final int MOST_SHOWN = 20;
 
     /**
-     * Bytes that changed.
+     * A changed range.
      *
-     * @param zero whether they are zeros in the later snapshot
+     * @param zero whether it contains only zeros in the later snapshot
      */
     public record Run(long offset, long length, boolean zero) {}
 

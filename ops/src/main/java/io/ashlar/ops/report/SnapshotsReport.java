@@ -11,22 +11,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Snapshots, those of a volume together and the oldest first. */
+/** A list of snapshots, grouped by volume and oldest first. */
 public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
 
     /**
-     * One of them.
+     * One snapshot.
      *
      * @param volume the name of its volume
-     * @param name its own
-     * @param size in bytes, of the volume at that time
-     * @param at when it was asked for, by the clock of who did
-     * @param age in seconds, by the clock here
-     * @param state {@code taken}, or {@code planned} until it is
-     * @param group the same number for snapshots that show several volumes at one instant; 0 for
-     *     one that was taken alone
-     * @param schedule which made it, as in {@code ashlar snapshot schedules} or {@code ashlar
-     *     backup schedules}; 0 if somebody did
+     * @param name the snapshot's name
+     * @param size the size of the volume at that time, in bytes
+     * @param at when it was requested, by the requester's clock
+     * @param age in seconds, by the local clock
+     * @param state {@code planned} until it is {@code taken}
+     * @param group the id shared by snapshots of several volumes at one instant; 0 for a single
+     *     snapshot
+     * @param schedule the id of the snapshot schedule or backup schedule that created it; 0 if it
+     *     was created manually
      */
     public record Snapshot(
             String volume,
@@ -54,12 +54,15 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
         }
     }
 
-    /** Those of one volume. */
+    /** Lists the snapshots of one volume. */
     public static SnapshotsReport of(VolumeView view, Instant now) {
         return of(Map.of(view.volume().id(), view.volume().name()), view.namedSnapshots(), now);
     }
 
-    /** Those of the volumes with these names; another may have ended since they were read. */
+    /**
+     * Lists the snapshots of the named volumes. Rows of other volumes, such as deleted ones, are
+     * skipped.
+     */
     public static SnapshotsReport of(
             Map<VolumeId, String> names, List<SnapshotRow> rows, Instant now) {
         return new SnapshotsReport(
@@ -84,7 +87,7 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
         return table.toString();
     }
 
-    /** In the largest unit of which there are at least two. */
+    /** Formats an age in the largest unit that gives a value of at least two. */
     static String age(long seconds) {
         Duration age = Duration.ofSeconds(seconds);
         if (age.toDays() >= 2) {

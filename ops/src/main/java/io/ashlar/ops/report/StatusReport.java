@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The state of the cluster.
+ * The output of {@code ashlar status}.
  *
- * @param peers of the metadata group, as {@code id@host:port}
- * @param leader id of the leading peer
- * @param extentsBelowPolicy how many have fewer in-sync mirrors than their volume asks for
- * @param extentsMoving of how many a mirror is being replaced or moved
- * @param copyBytesPerSecond what all servers together may copy to mirrors; 0 for no limit
- * @param repairAfterSeconds how long a server may be gone before its mirrors are made elsewhere
- * @param metadataPeers each peer as it describes itself; absent where they were not asked
- * @param volumesDegraded how many volumes have such extents
- * @param problems what an operator should know of; of degraded volumes the first few
+ * @param peers the metadata peers, as {@code id@host:port}
+ * @param leader the id of the leading peer
+ * @param extentsBelowPolicy the number of extents with fewer in-sync mirrors than configured
+ * @param extentsMoving the number of extents with a mirror that is being replaced or moved
+ * @param copyBytesPerSecond the cluster-wide limit on resync traffic; 0 for no limit
+ * @param repairAfterSeconds how long a server may be down before its mirrors are rebuilt elsewhere
+ * @param metadataPeers the state that each peer reports; omitted if the peers were not queried
+ * @param volumesDegraded the number of volumes with too few in-sync mirrors
+ * @param problems warnings, which name only the first few degraded volumes
  */
 public record StatusReport(
         String cluster,
@@ -36,12 +36,12 @@ public record StatusReport(
         List<Warning> problems)
         implements Report {
 
-    /** The report of the group's answer. */
+    /** Builds the report from the metadata group's answer. */
     public static StatusReport of(Answer.Status status) {
         return of(status, List.of());
     }
 
-    /** The same, with what each metadata peer says. */
+    /** Builds the report, including the state of each metadata peer. */
     public static StatusReport of(Answer.Status status, List<PeerReport> peers) {
         return new StatusReport(
                 status.cluster().toString(),

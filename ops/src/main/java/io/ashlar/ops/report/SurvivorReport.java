@@ -1,11 +1,12 @@
 package io.ashlar.ops.report;
 
 /**
- * A stopped metadata peer that may go on without the others.
+ * A stopped metadata peer that can be forced to continue without the others.
  *
- * @param term of the last entry of its log; of several survivors the highest knows most
- * @param index of that entry; decides among equal terms
- * @param alone whether it has been made the only one of its group
+ * @param term the term of its last log entry; the survivor with the highest term is the most up to
+ *     date
+ * @param index the index of that entry, which breaks ties between equal terms
+ * @param alone whether it has been made the only member of its group
  */
 public record SurvivorReport(String id, String address, long term, long index, boolean alone)
         implements Report {
@@ -20,8 +21,8 @@ public record SurvivorReport(String id, String address, long term, long index, b
                         index,
                         alone
                                 ? "it is now the only member: start it, then start the other peers"
-                                      + " with empty directories"
+                                        + " with empty directories"
                                 : "any later entries on the other peers would be lost; add"
-                                      + " --accept-loss to proceed");
+                                        + " --accept-loss to proceed");
     }
 }

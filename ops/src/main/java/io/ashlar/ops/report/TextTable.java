@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Columns aligned to the left, two spaces between them, under a line of headings. */
+/** A text table with a heading line and left-aligned columns separated by two spaces. */
 final class TextTable {
 
     private final List<List<String>> lines = new ArrayList<>();
@@ -17,7 +17,7 @@ final class TextTable {
         lines.add(List.of(headings));
     }
 
-    /** Adds a line; an empty cell is shown as a dash, so that columns can be counted. */
+    /** Adds a row. An empty cell is shown as a dash, so that scripts can count columns. */
     TextTable row(Object... cells) {
         if (cells.length != columns) {
             throw new IllegalArgumentException(cells.length + " cells for " + columns + " columns");
@@ -31,7 +31,7 @@ final class TextTable {
         return this;
     }
 
-    /** The lines since the last time, in columns that never get narrower. */
+    /** Returns the lines added since the last call. Columns never shrink between calls. */
     String take() {
         String text = toString();
         lines.clear();

@@ -10,16 +10,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What clients do with volumes now, the busiest first. */
+/** The current client I/O per volume, busiest first. */
 public record TopReport(List<Volume> volumes) implements Report {
 
     /**
-     * One of them; all but {@code copyLeftBytes} is counted a second, through all servers.
+     * The I/O of one volume, summed over all servers. Counts are per second, except for {@code
+     * copyLeftBytes}.
      *
-     * @param writes trims and writes of zeros included
-     * @param waitMillis how long a request took, on average
-     * @param copiedBytes to mirrors that come back
-     * @param copyLeftBytes still to be copied to them
+     * @param writes includes trims and zero writes
+     * @param waitMillis the mean request latency
+     * @param copiedBytes resync traffic
+     * @param copyLeftBytes the bytes that resyncs have yet to copy
      */
     public record Volume(
             String volume,
@@ -36,7 +37,7 @@ public record TopReport(List<Volume> volumes) implements Report {
         }
     }
 
-    /** Of what servers said last. */
+    /** Builds the report from the servers' latest heartbeat reports. */
     public static TopReport of(Collection<ServerReport> reports) {
         Map<String, Volume> volumes = new TreeMap<>();
         for (ServerReport report : reports) {

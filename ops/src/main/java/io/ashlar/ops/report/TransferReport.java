@@ -3,15 +3,15 @@ package io.ashlar.ops.report;
 import java.util.Optional;
 
 /**
- * An image that was copied into or out of a volume.
+ * The result of copying an image into or out of a volume.
  *
  * @param done {@code imported} or {@code exported}
- * @param volume its name
- * @param file the image
- * @param format of the image
- * @param bytes its size as a disk
- * @param seconds that it took
- * @param before the snapshot that keeps what the volume held, if it was overwritten
+ * @param volume the volume's name
+ * @param file the image file
+ * @param format the image format
+ * @param bytes the virtual size of the image
+ * @param seconds the duration
+ * @param before the snapshot that preserves the previous content, if the volume was overwritten
  */
 public record TransferReport(
         String done,
@@ -22,7 +22,7 @@ public record TransferReport(
         double seconds,
         Optional<String> before)
         implements Report {
-    /** Of a transfer that kept no snapshot. */
+    /** Creates the report of a transfer that kept no snapshot. */
     public TransferReport(
             String done, String volume, String file, String format, long bytes, double seconds) {
         this(done, volume, file, format, bytes, seconds, Optional.empty());

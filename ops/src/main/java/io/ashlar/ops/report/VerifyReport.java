@@ -3,11 +3,11 @@ package io.ashlar.ops.report;
 import java.util.List;
 
 /**
- * What reading a whole device found.
+ * The result of reading and verifying a whole device.
  *
- * @param device how it was left
- * @param damagedCopies small files of which one of the two copies is damaged or behind; a server
- *     that opens the device mends them
+ * @param device its on-disk state
+ * @param damagedCopies metadata files of which one of the two copies is damaged or out of date; a
+ *     server repairs them when it opens the device
  * @param badBlocks blocks that do not match their checksum
  */
 public record VerifyReport(DeviceInspection device, List<String> damagedCopies, List<Bad> badBlocks)
@@ -17,11 +17,11 @@ public record VerifyReport(DeviceInspection device, List<String> damagedCopies, 
      * A damaged block.
      *
      * @param block its number in the mirror's extent
-     * @param seq of the change that it should hold
+     * @param seq the sequence number of the change that wrote it
      */
     public record Bad(long mirror, long block, long seq) {}
 
-    /** Whether nothing is damaged: no block, no copy, and no synced record is missing. */
+    /** Whether all blocks and file copies are intact, and no synced record is missing. */
     public boolean whole() {
         return damagedCopies.isEmpty() && badBlocks.isEmpty() && !cut();
     }

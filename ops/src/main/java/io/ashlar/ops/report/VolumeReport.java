@@ -27,20 +27,20 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * One volume and its three tables: volume to extents, extent to mirrors, mirror to (server,
- * device).
+ * One volume with its rows in the three mapping tables: volume to extents, extent to mirrors, and
+ * mirror to server and device.
  *
  * @param size in bytes
  * @param extentSize in bytes
- * @param coordinator the server that holds the lease, if one does
- * @param epoch of the newest lease, 0 before the first
- * @param uris where to attach it: one for each server that is alive and has a mirror
- * @param snapshots in the order in which they were asked for
- * @param limits what clients may ask for, if there is a limit
- * @param origin the snapshot of which it is a clone, as VOLUME@NAME, while it needs that
- * @param masterKey which one wraps the volume's key, if the volume is encrypted
- * @param lastBackup the last good one; only {@code volume show} and the console ask for it
- * @param backupSchedules the same for its schedules
+ * @param coordinator the server that holds the lease, if any
+ * @param epoch the epoch of the newest lease; 0 before the first
+ * @param uris an NBD URI for each live server that has a mirror
+ * @param snapshots in the order in which they were requested
+ * @param limits the I/O limits, if any
+ * @param origin the parent snapshot as VOLUME@NAME, while a clone still depends on it
+ * @param masterKey the master key that wraps the volume's key, if the volume is encrypted
+ * @param lastBackup the last good backup; filled in only for {@code volume show} and the console
+ * @param backupSchedules its backup schedules; filled in like {@code lastBackup}
  */
 public record VolumeReport(
         String name,
@@ -61,7 +61,7 @@ public record VolumeReport(
         List<BackupSchedule> backupSchedules)
         implements Report {
 
-    /** Without backups. */
+    /** Creates a report without backup information. */
     public VolumeReport(
             String name,
             long id,
@@ -97,9 +97,9 @@ public record VolumeReport(
     }
 
     /**
-     * A schedule that backs this volume up.
+     * A schedule that backs up this volume.
      *
-     * @param failure what went wrong in its last run; empty if nothing did
+     * @param failure the error of its last run; empty if it succeeded
      */
     public record BackupSchedule(String store, String period, String failure) {
         private String text() {
@@ -108,7 +108,7 @@ public record VolumeReport(
         }
     }
 
-    /** For all clients together; 0: no limit. */
+    /** I/O limits, shared by all clients; 0 means no limit. */
     public record Limits(long iops, long bytesPerSecond, long burstSeconds) {
 
         private static Optional<Limits> of(VolumeLimits limits) {
@@ -134,7 +134,7 @@ public record VolumeReport(
         }
     }
 
-    /** A row of the table mirrors. */
+    /** An extent with its mirrors and in-sync set. */
     public record Extent(
             long id,
             int index,
@@ -148,11 +148,11 @@ public record VolumeReport(
     /**
      * An operator's override of an extent's in-sync set.
      *
-     * @param epoch before the one with which the extent went on
-     * @param kept who went on
-     * @param abandoned who was in sync before
-     * @param at when, by the operator's clock
-     * @param waits whether nobody has gone on yet
+     * @param epoch the last epoch before the extent continued
+     * @param kept the mirrors that form the new in-sync set
+     * @param abandoned the mirrors that were removed from the set
+     * @param at the time, by the operator's clock
+     * @param waits whether the override is pending: the extent has not been activated since
      */
     public record Decision(
             long epoch,
@@ -164,10 +164,10 @@ public record VolumeReport(
             boolean waits) {}
 
     /**
-     * A row of the table locations.
+     * A mirror and its location.
      *
-     * @param extent its id
-     * @param device its id
+     * @param extent the id of its extent
+     * @param device the id of its device
      * @param serverState {@code alive} or {@code expired}
      */
     public record Mirror(
@@ -178,7 +178,7 @@ public record VolumeReport(
             String serverState,
             boolean inSync) {}
 
-    /** The report of what the tables said. */
+    /** Builds the report from a volume's rows. */
     public static VolumeReport of(VolumeView view) {
         VolumeRow volume = view.volume();
         return new VolumeReport(
@@ -198,7 +198,7 @@ public record VolumeReport(
                 volume.policy().key().map(key -> key.master().name()));
     }
 
-    /** The same of a clone. */
+    /** A copy that names the clone's parent snapshot. */
     public VolumeReport ofClone(String snapshot) {
         return new VolumeReport(
                 name,
@@ -220,9 +220,9 @@ public record VolumeReport(
     }
 
     /**
-     * The same with its backups; unchanged if the group is of a version that records none.
+     * A copy with the volume's backups; unchanged if the group runs a version that records none.
      *
-     * @throws StorageException if the group refuses for another reason, since a report without
+     * @throws StorageException if the query fails for another reason, since a report without
      *     backups would claim that there are none
      */
     public VolumeReport withBackups(MetadataClient metadata) {
@@ -394,7 +394,7 @@ public record VolumeReport(
                 + backupSchedules.stream().map(BackupSchedule::text).collect(Collectors.joining());
     }
 
-    /** Nothing in most lives of most volumes. */
+    /** The table of overrides; empty for most volumes. */
     private String decisions() {
         TextTable table =
                 new TextTable(
@@ -420,7 +420,7 @@ public record VolumeReport(
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
-    /** Each as {@code epoch:first seq}, the newest few only: the history can be long. */
+    /** Formats the last four epochs as {@code epoch:first seq}. The whole history can be long. */
     private static String epochs(List<EpochStart> history) {
         int shown = 4;
         String newest =

@@ -12,23 +12,22 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Volumes, in order of their names.
+ * A list of volumes, ordered by name.
  *
- * @param next the name after which there may be more, if not all were asked for
+ * @param next the cursor for the next page, if the list may be incomplete
  */
 public record VolumesReport(List<Volume> volumes, Optional<String> next) implements Report {
 
     /**
-     * One of them.
+     * One volume.
      *
      * @param size in bytes
-     * @param mirrors how many each extent has
-     * @param coordinator the server that holds the lease, if one does
-     * @param health in one word: "healthy"; "degraded" if an extent has fewer mirrors than it
-     *     should have; "unavailable" if one has none; "unknown" if the metadata group is of an
-     *     older version
-     * @param mirrorsInSync how many the worst extent has that hold every acknowledged write
-     * @param mirrorsReachable how many of those are within reach
+     * @param mirrors the configured number of mirrors per extent
+     * @param coordinator the server that holds the lease, if any
+     * @param health "healthy"; "degraded" if an extent has too few usable mirrors; "unavailable" if
+     *     one has none; "unknown" if the metadata group runs an older version
+     * @param mirrorsInSync the number of in-sync mirrors of the worst extent
+     * @param mirrorsReachable how many of those are reachable
      */
     public record Volume(
             String name,
@@ -42,7 +41,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
             Optional<Integer> mirrorsInSync,
             Optional<Integer> mirrorsReachable) {}
 
-    /** The report of the group's answer. */
+    /** Builds the report from the metadata group's answer. */
     public static VolumesReport of(Answer.Volumes answer) {
         List<Volume> volumes = new ArrayList<>();
         for (int i = 0; i < answer.volumes().size(); i++) {
@@ -75,7 +74,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
         return new Listing().text(this);
     }
 
-    /** Prints one page after the other as one table. */
+    /** Formats consecutive pages as one table. */
     public static final class Listing {
 
         private final TextTable table =
@@ -89,7 +88,7 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
                         "EPOCH",
                         "HEALTH");
 
-        /** The lines of the next page; those of the first are under headings. */
+        /** Formats the next page. Only the first page has headings. */
         public String text(VolumesReport page) {
             for (Volume v : page.volumes) {
                 table.row(

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Something that an operator should know of.
+ * A warning for operators.
  *
- * @param kind for scripts: {@code degraded}, {@code unreachable} or {@code drain-stuck}; later
- *     versions may know more
+ * @param kind an identifier for scripts, such as {@code degraded}, {@code unreachable} or {@code
+ *     drain-stuck}; later versions may add kinds
  * @param subject the name of the server or volume
- * @param message what is wrong and what to do, in one line
+ * @param message the problem and its remedy, in one line
  */
 public record Warning(String kind, String subject, String message) {
 
@@ -18,7 +18,7 @@ public record Warning(String kind, String subject, String message) {
         return problems.stream().map(p -> new Warning(p.kind(), p.subject(), p.message())).toList();
     }
 
-    /** One line each, below what a command shows else. */
+    /** Formats warnings as lines to append to a command's output. */
     static String text(List<Warning> warnings) {
         return warnings.stream()
                 .map(warning -> "\nwarning: " + warning.message)

@@ -1,7 +1,7 @@
 /**
- * What commands print, as values: each report is made from the rows that the metadata group
- * answered, and is printed either as JSON, by its component names, or as text tables. Component
- * names are what scripts rely on: they are only ever added to.
+ * The output of commands, as records. Each report is printed either as JSON or as text. Component
+ * names are the JSON field names that scripts rely on, so components may be added but never renamed
+ * or removed.
  */
 @NullMarked
 package io.ashlar.ops.report;

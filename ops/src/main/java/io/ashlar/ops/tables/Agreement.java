@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Whether tables and devices tell the same. What a server could not make good by itself, or would
- * make good by deleting something, is a finding. Pure.
+ * Compares the mapping tables with the contents of devices. It reports each mismatch that a server
+ * could not fix by itself, or would fix by deleting data. Does no I/O.
  */
 public final class Agreement {
 
@@ -40,9 +40,9 @@ public final class Agreement {
     }
 
     /**
-     * What does not agree about a volume.
+     * One mismatch.
      *
-     * @param volume its name, or the path of a device
+     * @param volume the volume's name, or the path of a device
      */
     public record Finding(String volume, String text) {
 
@@ -53,17 +53,17 @@ public final class Agreement {
     }
 
     /**
-     * What came of it.
+     * The result of a comparison.
      *
-     * @param volumes how many the tables have
-     * @param devices how many told of themselves, of {@code known}
-     * @param mirrors how many were compared
+     * @param volumes the number of volumes in the tables
+     * @param devices how many of the {@code known} devices were described
+     * @param mirrors the number of mirrors compared
      */
     public record Result(
             int volumes, int devices, int known, int mirrors, List<Finding> findings) {}
 
     /**
-     * Compares them. Devices that are not described are not looked at.
+     * Compares the tables with server descriptions. Devices without a description are skipped.
      *
      * @throws io.ashlar.common.error.StorageException as {@link Inventory#of}
      */
@@ -109,7 +109,10 @@ public final class Agreement {
                 .forEach(all -> all.forEach(found -> mirrors.put(found.mirror().id(), found)));
     }
 
-    /** A mirror of the tables. What is found is taken from those that no table has. */
+    /**
+     * Checks one mirror of the tables, and removes it from {@code mirrors}. The mirrors left there
+     * at the end are not in the tables.
+     */
     private void compare(LocationRow at) {
         Optional<Found> found = Optional.ofNullable(mirrors.remove(at.mirror().value()));
         Optional<DeviceWords> device = Optional.ofNullable(devices.get(at.device()));
@@ -120,7 +123,7 @@ public final class Agreement {
         ExtentRow extent = tables.extents().get(at.extent()).orElseThrow();
         VolumeRow volume = tables.volumes().get(extent.volume()).orElseThrow();
         if (found.isEmpty()) {
-            // Before an extent's first epoch there is nothing to have.
+            // A mirror need not exist before its extent's first epoch.
             if (extent.inSync().contains(at.mirror()) && !extent.history().isEmpty()) {
                 add(
                         volume.name(),
@@ -162,8 +165,9 @@ public final class Agreement {
     }
 
     /**
-     * Who is in sync ends with the same change, and nobody else has a later one. Within an epoch
-     * nothing else tells that mirrors left the set, or came into it, after the tables were written.
+     * Checks that all in-sync mirrors end at the same change, and that no other mirror has a later
+     * one. Within an epoch, this is the only sign that the in-sync set changed after the tables
+     * were written.
      */
     private void compareWrites(ExtentRow extent) {
         List<Found> here =
@@ -195,7 +199,7 @@ public final class Agreement {
                 || SharedHistory.lastShared(own, extent.history()) == furthest.seq();
     }
 
-    /** A mirror that no table has. */
+    /** Reports a mirror that is not in the tables. */
     private void unknown(Found found) {
         MirrorWords words = found.mirror();
         add(

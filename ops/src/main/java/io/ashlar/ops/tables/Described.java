@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * When servers were described. One that ran after that holds more than its words tell, and nothing
- * in them can say so. Pure.
+ * Finds server descriptions that are at least a day older than the newest. A server that kept
+ * running holds writes that its description lacks, and the age is the only hint of that.
  *
- * @param daysBefore the last of all: how long, for each server of which it was days
+ * @param daysBefore by server name, how many days its description predates the newest
  */
 record Described(Map<String, Long> daysBefore) {
 
@@ -30,7 +30,7 @@ record Described(Map<String, Long> daysBefore) {
         return Duration.ofMillis(millis).toDays();
     }
 
-    /** Why a volume may have later writes than its servers told. */
+    /** Warnings that a volume may have writes later than its servers' descriptions. */
     List<String> doubts(FoundVolume volume) {
         return volume.extents().stream()
                 .flatMap(extent -> extent.mirrors().stream())

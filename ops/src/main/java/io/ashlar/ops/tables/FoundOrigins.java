@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Connects clones and their snapshots to the origins that come back with them. Pure. */
+/** Links recovered clones and their snapshots to their recovered parent snapshots (origins). */
 final class FoundOrigins {
 
-    /** Stands for a volume itself, where a snapshot's id is expected. */
+    /** Used in place of a snapshot id to denote the volume's current state. */
     static final long HEAD = Long.MAX_VALUE;
 
     private final Map<Long, Set<Long>> snapshots = new HashMap<>();
     private final Map<Long, Integer> references = new HashMap<>();
 
-    /** A volume comes back. Call it in the order of ids: an origin is older than its clones. */
+    /** Adds a recovered volume. Call it in order of ids, so that parents precede their clones. */
     void add(FoundVolume volume) {
         inheriting(volume)
                 .flatMap(id -> of(volume, id).stream())
@@ -38,17 +38,17 @@ final class FoundOrigins {
                 .contains(origin.snapshot().value());
     }
 
-    /** The origin of a snapshot or of {@link #HEAD}, if it has one and that comes back. */
+    /** The parent of a snapshot or of {@link #HEAD}, if it has one and that is recovered. */
     Optional<Origin> of(FoundVolume volume, long snapshot) {
         return labelled(volume, snapshot).filter(this::comesBack);
     }
 
-    /** How many volumes and snapshots have this snapshot as their origin. */
+    /** The number of volumes and snapshots whose parent is this snapshot. */
     int references(long snapshot) {
         return references.getOrDefault(snapshot, 0);
     }
 
-    /** Says so if the volume or one of its snapshots needs an origin that does not come back. */
+    /** A warning if the volume or one of its snapshots needs a parent that is not recovered. */
     Optional<String> doubt(FoundVolume volume) {
         return inheriting(volume)
                 .flatMap(id ->

@@ -19,13 +19,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A volume as the labels of its mirrors tell it. Pure.
+ * A volume reconstructed from the labels of its mirrors.
  *
  * @param bytes its size
- * @param extentBytes size of each extent but the last
- * @param extents in order
- * @param key by which it is encrypted, as it was wrapped when it was last taken over
- * @param flaws why it cannot be put together; empty if it can
+ * @param extentBytes the size of each extent except the last
+ * @param extents its extents, in order
+ * @param key its encryption key, as it was wrapped at the last takeover
+ * @param flaws the reasons why it cannot be reconstructed; empty if it can
  */
 record FoundVolume(
         long id,
@@ -36,19 +36,19 @@ record FoundVolume(
         Optional<WrappedKey> key,
         List<String> flaws) {
 
-    /** What a volume of one extent may grow to before it gets another: nothing else is known. */
+    /** The assumed extent size of a volume with one extent, whose labels do not reveal it. */
     private static final long USUAL_EXTENT = VolumePolicy.DEFAULT_EXTENT;
 
-    /** An extent, its mirrors in order of their ids, and who of them holds everything. */
+    /** An extent, its mirrors ordered by id, and its reconstructed in-sync set. */
     record FoundExtent(long id, List<Found> mirrors, Verdict verdict) {
 
-        /** How many mirrors it should have, as far as one can tell. */
+        /** An estimate of the configured number of mirrors. */
         int wanted() {
             return Math.min(
                     VolumePolicy.MAX_MIRRORS, Math.max(mirrors.size(), verdict.before().size()));
         }
 
-        /** The snapshots that all in-sync mirrors have at the same place. */
+        /** The snapshots that all in-sync mirrors have at the same position. */
         private Map<Long, Position> snapshots() {
             Map<Long, Position> common = new TreeMap<>();
             List<MirrorWords> inSync = verdict.inSync();
@@ -61,14 +61,16 @@ record FoundVolume(
         }
     }
 
-    /** Puts a volume together from its mirrors that are there: one at least. */
+    /**
+     * Reconstructs a volume from the mirrors that were found, of which there must be at least one.
+     */
     static FoundVolume of(long id, List<Found> mirrors) {
         MirrorWords newest =
                 mirrors.stream()
                         .map(Found::mirror)
                         .max(Comparator.comparingLong(MirrorWords::accepted))
                         .orElseThrow();
-        // It only ever grows, and a mirror hears of it with the next epoch.
+        // Volumes only grow, and a mirror learns the new size with the next epoch.
         long bytes = mirrors.stream().mapToLong(m -> m.mirror().volumeBytes()).max().orElseThrow();
         long longest =
                 mirrors.stream().mapToLong(m -> m.mirror().extentBytes()).max().orElseThrow();
@@ -101,7 +103,7 @@ record FoundVolume(
                 flaws.add(
                         "%s has an extent at index %d, beyond the end of the volume"
                                 .formatted(there.values().iterator().next().getFirst(), index)));
-        // A device that a version without encryption has opened forgets the key.
+        // A version without encryption drops the key from the labels of a device that it opens.
         Optional<WrappedKey> key =
                 mirrors.stream()
                         .map(Found::mirror)
@@ -142,7 +144,7 @@ record FoundVolume(
                                 .collect(joining(", ")));
     }
 
-    /** Why acknowledged writes may be missing: in words for each extent. */
+    /** The reasons, for each extent, why acknowledged writes may be missing. */
     List<String> doubts() {
         return extents.stream()
                 .flatMap(extent ->
@@ -154,7 +156,7 @@ record FoundVolume(
                 .toList();
     }
 
-    /** The latest that any label has; empty if none says whether the volume is a clone. */
+    /** The most recent lineage in any label; empty if no label says whether it is a clone. */
     Optional<Lineage> lineage() {
         return extents.stream()
                 .flatMap(extent -> extent.mirrors().stream())
@@ -171,7 +173,7 @@ record FoundVolume(
                 .orElse(0);
     }
 
-    /** How many mirrors most of its extents should have, as far as one can tell. */
+    /** An estimate of the configured number of mirrors: the most common one among its extents. */
     int wanted() {
         Map<Integer, Integer> votes = new HashMap<>();
         extents.forEach(extent -> votes.merge(extent.wanted(), 1, Integer::sum));
@@ -184,8 +186,9 @@ record FoundVolume(
     }
 
     /**
-     * Its snapshots, and where each lies in the extents that the volume had then. One that another
-     * of these lacks was never taken, or is lost.
+     * Its snapshots, each with its snapshot point in every extent that existed at the time. A
+     * snapshot that is missing from one of those extents was never completed or is lost, and is
+     * omitted.
      */
     Map<Long, List<Position>> snapshots() {
         Map<Long, List<Position>> whole = new TreeMap<>();
@@ -210,7 +213,7 @@ record FoundVolume(
         return whole;
     }
 
-    /** Whether the volume had no more extents yet: it grows between two epochs. */
+    /** Whether all further extents were created after the snapshot. Volumes grow between epochs. */
     private boolean coversAll(List<Position> places) {
         if (places.isEmpty() || places.size() == extents.size()) {
             return !places.isEmpty();

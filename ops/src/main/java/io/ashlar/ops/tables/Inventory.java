@@ -17,14 +17,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * All mirrors of a cluster and where they are. Pure.
+ * All mirrors in a set of server descriptions, with their locations.
  *
- * @param cluster whose they are
- * @param volumes by the ids of their volumes
+ * @param cluster the cluster that they belong to
+ * @param volumes the mirrors by volume id
  */
 record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
 
-    /** A mirror and its place. */
+    /** A mirror and its location. */
     record Found(MirrorWords mirror, String server, DeviceWords device) {
 
         @Override
@@ -34,10 +34,10 @@ record Inventory(UUID cluster, Map<Long, List<Found>> volumes) {
     }
 
     /**
-     * Puts descriptions together.
+     * Merges server descriptions.
      *
-     * @throws StorageException {@code WRONG_CLUSTER} naming the device of another cluster, {@code
-     *     INVALID} if something is there twice, or nothing at all
+     * @throws StorageException {@code WRONG_CLUSTER} naming a server or device of another cluster,
+     *     {@code INVALID} if there is no description, or a server, device or mirror occurs twice
      */
     static Inventory of(List<ServerWords> servers) {
         if (servers.isEmpty()) {

@@ -39,9 +39,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Makes the mapping tables from what the devices of a cluster say (ops/docs/tables.md). What they
- * cannot prove is a question, and without an answer to each there are no tables: devices give up
- * the mirrors that the tables do not have. Pure.
+ * Rebuilds the mapping tables from descriptions of a cluster's devices. Anything that the devices
+ * cannot prove becomes a question for the operator. No tables are produced until all questions are
+ * answered, because servers delete mirrors that are not in the tables. Does no I/O.
  */
 public final class Rebuild {
 
@@ -49,7 +49,7 @@ public final class Rebuild {
 
     private static final String MAYBE_CLONE =
             "it may be a clone, because an older snapshot exists or may be on a missing device: any"
-                + " inherited blocks would read as zeros";
+                    + " inherited blocks would read as zeros";
 
     private static final HostPort NOWHERE = new HostPort("0.0.0.0", 0);
 
@@ -67,26 +67,26 @@ public final class Rebuild {
         this.answers = answers;
     }
 
-    /** Whether a device of the cluster is missing: it may have later writes of any volume. */
+    /** Whether devices are missing. A missing device may hold later writes of any volume. */
     public enum Missing {
-        /** Nobody said. */
+        /** The operator has not said. */
         UNKNOWN,
-        /** Every device is here. */
+        /** All devices are described. */
         NONE,
-        /** Some are lost: each volume is a question. */
+        /** Some devices are lost, so every volume needs a decision. */
         SOME
     }
 
     /**
-     * What an operator has decided.
+     * The operator's decisions.
      *
-     * @param accepted volumes that are to come back as the devices here have them
-     * @param acceptAll whether that goes for all that can
+     * @param accepted volumes to recover as they are on the described devices
+     * @param acceptAll whether to accept every recoverable volume
      * @param leftOut volumes whose mirrors may be deleted
-     * @param missing what he knows of devices that are not here
-     * @param noClones whether he knows that no volume is a clone
-     * @param operator who he is
-     * @param atMillis when, in ms since 1970
+     * @param missing whether devices are missing
+     * @param noClones whether the operator confirms that no volume is a clone
+     * @param operator the operator's name
+     * @param atMillis the time of the decisions, in ms since 1970
      */
     public record Answers(
             Set<Long> accepted,
@@ -109,23 +109,24 @@ public final class Rebuild {
     }
 
     /**
-     * Something that the devices cannot prove of a volume.
+     * A volume that needs the operator's decision.
      *
-     * @param reasons in words
-     * @param acceptable whether the volume can come back nevertheless
+     * @param reasons human-readable descriptions of what the devices cannot prove
+     * @param acceptable whether the volume can be recovered despite them
      * @param answered whether the operator has decided
      */
     public record Question(
             long volume, String name, List<String> reasons, boolean acceptable, boolean answered) {}
 
     /**
-     * What came of it.
+     * The result of a rebuild.
      *
-     * @param devicesOpen whether it is a question if a device is missing: then no volume is certain
-     * @param rows of the tables; none while a question is open
-     * @param questions of volumes, in order
-     * @param volumes how many come back
-     * @param mirrors how many they have
+     * @param devicesOpen whether the operator must still say if devices are missing; until then no
+     *     volume is certain
+     * @param rows the rebuilt tables; empty while a question is open
+     * @param questions ordered by volume id
+     * @param volumes the number of recoverable volumes
+     * @param mirrors the number of their mirrors
      */
     public record Result(
             boolean devicesOpen,
@@ -138,17 +139,17 @@ public final class Rebuild {
             return new Result(devicesOpen, all, questions, volumes, mirrors);
         }
 
-        /** Whether the operator has yet to decide something. */
+        /** Whether a decision is still missing. */
         public boolean open() {
             return devicesOpen || questions.stream().anyMatch(question -> !question.answered());
         }
     }
 
     /**
-     * Makes the tables.
+     * Rebuilds the tables.
      *
-     * @throws StorageException as {@link Inventory#of}; {@code INVALID} if an answer is to no
-     *     question
+     * @throws StorageException as {@link Inventory#of}; {@code INVALID} if a decision names a
+     *     volume that needs none
      */
     public static Result of(List<ServerWords> servers, Answers answers) {
         Rebuild rebuild = new Rebuild(servers, answers);
@@ -186,7 +187,7 @@ public final class Rebuild {
                 .filter(volume ->
                         volume.flaws().isEmpty() && !answers.leftOut().contains(volume.id()))
                 .forEach(origins::add);
-        // The newest first: an older one of the same name was deleted, and a device missed it.
+        // Newest first: an older volume with the same name was deleted while a device was offline.
         for (FoundVolume volume : all.reversed()) {
             long id = volume.id();
             List<String> reasons = new ArrayList<>(volume.flaws());
@@ -227,7 +228,9 @@ public final class Rebuild {
         }
     }
 
-    /** A mistyped number must not cost a volume that is well. */
+    /**
+     * Rejects decisions without a question, so that a mistyped id cannot delete a healthy volume.
+     */
     private void checkAnswers() {
         Set<Long> asked = new HashSet<>();
         questions.forEach(question -> asked.add(question.volume()));
@@ -250,7 +253,7 @@ public final class Rebuild {
         rows.add(new TableRow.Cluster(cluster()));
         for (ServerWords server : servers) {
             ServerId id = new ServerId(server.server());
-            // It tells its addresses and its zone when it registers.
+            // The server reports its addresses and zone when it registers.
             rows.add(
                     new TableRow.Server(
                             new ServerRow(
@@ -337,8 +340,8 @@ public final class Rebuild {
                         inSync,
                         verdict.setVersion(),
                         verdict.history(),
-                        1, // devices do not tell of earlier losses, and shortcuts trust a zero
-                        verdict.unsure() ? 0 : 1, // else the next flush of its clients tells (P5)
+                        1, // devices do not record past losses, and fast paths rely on a zero
+                        verdict.unsure() ? 0 : 1, // 0 makes the clients' next flush fail (P5)
                         List.of(),
                         0,
                         List.of());
@@ -347,7 +350,7 @@ public final class Rebuild {
             doubts.add(LATER_WRITES);
         }
         if (!doubts.isEmpty()) {
-            // As any other word of an operator by which writes may be lost (P6).
+            // Record it as an override, like any operator decision that may lose writes (P6).
             List<MirrorId> abandoned = new ArrayList<>(ids(verdict.before()));
             abandoned.removeAll(inSync);
             row =

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Rows as JSON. The names are those of {@code rows.proto}; what has its default value is left out,
- * and a UUID is one text.
+ * Converts table rows to and from JSON. Field names are those of {@code rows.proto}. Fields with
+ * default values are omitted, and a UUID is a single string.
  */
 final class RowJson {
 
@@ -52,9 +52,9 @@ final class RowJson {
     }
 
     /**
-     * Fills a row.
+     * Fills a row's builder from JSON.
      *
-     * @throws IllegalArgumentException if the JSON is not of such a row
+     * @throws IllegalArgumentException if the JSON does not match the row's type
      */
     static <B extends Message.Builder> B into(B row, JsonNode json) {
         check(json.isObject(), "{...}", json);

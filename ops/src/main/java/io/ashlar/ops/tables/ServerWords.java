@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a server's directories say of themselves: its own, and those of its devices. {@code ashlar
- * device describe} writes it as JSON, so that what is on several machines can be put together.
+ * A server description: the contents of a server's directory and devices. {@code ashlar device
+ * describe} writes it as JSON, so that descriptions from several machines can be combined.
  *
- * @param format of this description
+ * @param format the format version
  * @param atMillis when it was written, in ms since 1970
- * @param server its name
- * @param identity that goes with the name
- * @param cluster to which the server belongs
+ * @param server the server's name
+ * @param identity the UUID that is bound to that name
+ * @param cluster the server's cluster
  */
 public record ServerWords(
         int format,
@@ -25,7 +25,7 @@ public record ServerWords(
         UUID cluster,
         List<DeviceWords> devices) {
 
-    /** The one that this version writes and reads. */
+    /** The format that this version writes and reads. */
     static final int FORMAT = 1;
 
     /** Copies the list. */
@@ -34,9 +34,9 @@ public record ServerWords(
     }
 
     /**
-     * A device that nobody uses.
+     * The description of a device that is not in use.
      *
-     * @param cluster to which it belongs
+     * @param cluster the device's cluster
      * @param path its directory
      * @param capacity in bytes
      */
@@ -50,20 +50,20 @@ public record ServerWords(
     }
 
     /**
-     * A mirror on it.
+     * The description of a mirror.
      *
-     * @param volumeBytes size of the volume
-     * @param index the extent's place in the volume
-     * @param extentBytes size of the extent
-     * @param last position of its newest change
+     * @param volumeBytes the size of the volume
+     * @param index the extent's index in the volume
+     * @param extentBytes the size of the extent
+     * @param last the position of its newest change
      * @param accepted the highest epoch it has accepted
      * @param suspect whether it may have lost unflushed data
-     * @param stale how many of its blocks an unfinished resync has yet to bring
-     * @param setVersion of the in-sync set when the extent was last activated with this mirror
-     * @param inSync who was in it; nobody if the mirror never was
-     * @param history the epochs until then
-     * @param key by which it is encrypted, as {@link WrappedKey#toString} writes it; empty if it is
-     *     not
+     * @param stale the number of blocks that an unfinished resync has yet to copy
+     * @param setVersion the version of the in-sync set when the extent was last activated with this
+     *     mirror
+     * @param inSync the members of that set; empty if the mirror never took part in an activation
+     * @param history the epochs up to that activation
+     * @param key the encryption key, as {@link WrappedKey#toString} writes it; empty if unencrypted
      * @param lineage whether its volume is a clone: one element, or none if the label does not say
      */
     public record MirrorWords(
@@ -85,7 +85,7 @@ public record ServerWords(
             String key,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Lineage> lineage) {
 
-        /** Of a mirror whose label has no lineage. */
+        /** Describes a mirror whose label has no lineage. */
         public MirrorWords(
                 long id,
                 long volume,
@@ -131,12 +131,12 @@ public record ServerWords(
             lineage = List.copyOf(lineage);
         }
 
-        /** The newest epoch of which it knows that it began; 0 if it knows of none. */
+        /** The newest epoch that the mirror knows to have been activated; 0 if none. */
         long activated() {
             return history.isEmpty() ? 0 : history.getLast().epoch();
         }
     }
 
-    /** A snapshot that a mirror has. */
+    /** A snapshot on a mirror, with its snapshot point. */
     public record CutWords(long snapshot, Position at) {}
 }

@@ -26,7 +26,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/** Has devices describe themselves, and reads such descriptions. */
+/** Creates server descriptions from directories, and writes and reads their files. */
 public final class Survey {
 
     private static final JsonMapper JSON =
@@ -40,11 +40,11 @@ public final class Survey {
     private Survey() {}
 
     /**
-     * Reads what a server and its devices say.
+     * Describes a server and its devices.
      *
-     * @param server its directory
-     * @throws StorageException {@code NOT_FOUND} if that is none, {@code IN_USE} if a device is in
-     *     use, and as {@link DeviceInspector#open}
+     * @param server the server's directory
+     * @throws StorageException {@code NOT_FOUND} if that is not a server's directory, {@code
+     *     IN_USE} if a device is in use, and as {@link DeviceInspector#open}
      */
     public static ServerWords of(Path server, List<Path> devices) {
         ServerIdentity identity = ServerIdentity.read(server);
@@ -58,10 +58,10 @@ public final class Survey {
     }
 
     /**
-     * Reads what the devices of a server say whose own directory is lost. Another identity goes
-     * with its name then, until {@code ashlar device adopt} brings the server back.
+     * Describes the devices of a server whose own directory is lost. The name gets a new random
+     * identity until {@code ashlar device adopt} restores the server.
      *
-     * @param devices one at least
+     * @param devices at least one device
      * @throws StorageException {@code IN_USE} if a device is in use, and as {@link
      *     DeviceInspector#open}
      */
@@ -115,7 +115,8 @@ public final class Survey {
     }
 
     /**
-     * A description in a file, and the checksums of its words: spaces between them are free.
+     * The content of a description file. The checksums cover the parsed values, so reformatting the
+     * file keeps it valid.
      *
      * @param sha256 leaves out the lineages, so that versions that ignore them accept the file
      * @param sha256WithLineage covers everything; equal to the other if there is no lineage
@@ -148,8 +149,8 @@ public final class Survey {
     /**
      * Reads a description.
      *
-     * @throws StorageException {@code CORRUPT} if it is none, or no whole one, {@code
-     *     WRONG_VERSION} if it is of a later version, {@code IO} if it cannot be read
+     * @throws StorageException {@code CORRUPT} if it is invalid or incomplete, {@code
+     *     WRONG_VERSION} if it has a later format, {@code IO} if it cannot be read
      */
     public static ServerWords read(Path file) {
         try {

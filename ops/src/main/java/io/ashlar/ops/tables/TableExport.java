@@ -15,9 +15,9 @@ public final class TableExport {
     private TableExport() {}
 
     /**
-     * Gives every row as it was at one moment.
+     * Passes all rows of a consistent copy of the tables to a consumer.
      *
-     * @throws StorageException as the group or its client refuses
+     * @throws StorageException if a query fails
      */
     public static void copy(MetadataClient metadata, Consumer<? super TableRow> to) {
         UUID copy = UUID.randomUUID();
@@ -33,7 +33,7 @@ public final class TableExport {
         }
     }
 
-    /** The same as the text that {@code ashlar metadata export} writes. */
+    /** A consistent copy of the tables, in the format of {@code ashlar metadata export}. */
     public static byte[] text(MetadataClient metadata) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         TableText.write(text, TableText.Source.GROUP, to -> copy(metadata, to));

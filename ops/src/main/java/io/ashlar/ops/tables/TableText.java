@@ -27,8 +27,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The mapping tables as lines of JSON (ops/docs/tables.md): what they are, a line for each row, and
- * an end with a checksum of all before it. Without that, or with another one, a text is refused.
+ * The export format of the mapping tables, as JSON lines: a header, one line per row, and an end
+ * marker with a checksum of all previous lines. A file with a missing or wrong checksum is
+ * rejected.
  */
 public final class TableText {
 
@@ -42,18 +43,18 @@ public final class TableText {
 
     private TableText() {}
 
-    /** Where the rows of a text come from. */
+    /** The source of an export's rows. */
     public enum Source {
-        /** The metadata group: as they were at that moment. */
+        /** A consistent copy from the metadata group. */
         GROUP,
-        /** The devices, which were not in use. */
+        /** A rebuild from devices that were not in use. */
         DEVICES
     }
 
     /**
-     * Writes a text into a file, which has it as a whole or stays as it was.
+     * Writes an export, replacing the file atomically.
      *
-     * @param rows gives every row to its argument
+     * @param rows passes every row to its argument
      * @throws StorageException {@code IO} if it cannot be written
      */
     public static void write(Path file, Source source, Consumer<Consumer<TableRow>> rows) {
@@ -66,9 +67,9 @@ public final class TableText {
     }
 
     /**
-     * Writes a text.
+     * Writes an export to a stream.
      *
-     * @param rows gives every row to its argument
+     * @param rows passes every row to its argument
      * @throws UncheckedIOException if it cannot be written
      */
     static void write(OutputStream to, Source source, Consumer<Consumer<TableRow>> rows) {
@@ -98,11 +99,11 @@ public final class TableText {
     }
 
     /**
-     * Reads a text. Its rows count only if this returns.
+     * Reads an export. The rows are valid only if this method returns normally.
      *
-     * @param to gets every row
-     * @throws StorageException {@code CORRUPT} if it was cut short or changed, {@code
-     *     WRONG_VERSION} if it is of a later version, {@code IO} if it cannot be read
+     * @param to receives every row
+     * @throws StorageException {@code CORRUPT} if it was truncated or changed, {@code
+     *     WRONG_VERSION} if it has a later format, {@code IO} if it cannot be read
      */
     public static void read(Path file, Consumer<? super TableRow> to) {
         try (BufferedReader lines = TextFile.open(file)) {

@@ -12,21 +12,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which mirrors of an extent hold every acknowledged write, by what they say themselves. Pure.
+ * Reconstructs an extent's in-sync set from the state stored on its mirrors.
  *
- * <p>A mirror hears who is in sync when the extent is activated with it, and of no change after
- * that. But all who were in sync at the end had accepted that epoch, and whoever left the set then
- * has nothing that they lack, unless it is further than they are. Changes are applied without gaps.
- * So of all mirrors the one that is furthest has everything, if it has no blocks to be copied yet,
- * and if none is missing here that may be further still.
+ * <p>A mirror records the in-sync set when the extent is activated with it, but not later changes
+ * to the set. However, every mirror that was in sync at the end had accepted that epoch, and a
+ * mirror that left the set has nothing that they lack, unless it is ahead of them. Changes are
+ * applied without gaps. So the mirror that is furthest ahead has every acknowledged write, provided
+ * that it has no unfinished resync and that no missing mirror could be further ahead.
  *
- * @param inSync those that hold everything, or in doubt as much as any here
- * @param setVersion above that of all sets which they heard of
- * @param history the epochs, so that mirrors which are not in sync copy enough
- * @param before who was in sync when the extent was last activated, as far as they know
- * @param unsure whether a mirror that lost its power, and may have lost writes with it, does not
- *     count: nobody can tell whether it was alone with them
- * @param doubts why there may be acknowledged writes that {@code inSync} lacks; empty if there are
+ * @param inSync the mirrors with every acknowledged write; in doubt, the most complete ones found
+ * @param setVersion higher than every set version that the mirrors have recorded
+ * @param history the epoch history, chosen so that the other mirrors resync enough
+ * @param before the recorded in-sync set of the last activation
+ * @param unsure whether a mirror outside {@code inSync} may have lost unflushed writes in a power
+ *     cut; it may have been the only one with those writes
+ * @param doubts the reasons why {@code inSync} may lack acknowledged writes; empty if there are
  *     none
  */
 record Verdict(
@@ -37,7 +37,7 @@ record Verdict(
         boolean unsure,
         List<String> doubts) {
 
-    /** Judges an extent by its mirrors that are there: one at least. */
+    /** Evaluates the mirrors found for an extent, of which there must be at least one. */
     static Verdict of(List<MirrorWords> mirrors) {
         MirrorWords witness =
                 mirrors.stream()
@@ -67,7 +67,8 @@ record Verdict(
                         ? witness.history().stream()
                                 .map(start -> new EpochStart(start.epoch(), start.seq()))
                                 .toList()
-                        // Nobody shares anything with this: who is not in sync compares all (H23).
+                        // No mirror shares this history, so the other mirrors compare all blocks
+                        // (H23).
                         : List.of(new EpochStart(accepted + 1, 1)),
                 witness.inSync(),
                 mirrors.stream().anyMatch(mirror -> mirror.suspect() && !inSync.contains(mirror)),
@@ -97,7 +98,10 @@ record Verdict(
                                                 .collect(Collectors.joining(", "))));
     }
 
-    /** A mirror that is being brought back gets new writes, too: from one that has them all. */
+    /**
+     * Detects a missing source: a resyncing mirror also receives new writes, so if it is ahead of
+     * all complete mirrors found, a more recent complete mirror existed.
+     */
     private static Optional<String> unfinished(List<MirrorWords> able, List<MirrorWords> whole) {
         if (whole.isEmpty()) {
             return Optional.of("every mirror found has an unfinished resync");
@@ -111,7 +115,7 @@ record Verdict(
                                 .formatted(mirror.id()));
     }
 
-    /** Those at the highest position; suspect ones only if there is no other (P5). */
+    /** The mirrors at the highest position; suspect ones only if there are no others (P5). */
     private static List<MirrorWords> furthest(List<MirrorWords> mirrors) {
         Position last =
                 mirrors.stream().map(MirrorWords::last).max(Position::compareTo).orElseThrow();

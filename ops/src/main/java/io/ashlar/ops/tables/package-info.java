@@ -1,6 +1,7 @@
 /**
- * The mapping tables outside the metadata group: as text, and as the devices alone tell them. What
- * decides is pure: {@link io.ashlar.ops.tables.Rebuild} and {@link io.ashlar.ops.tables.Verdict}.
+ * Disaster recovery for the mapping tables: their export format, their comparison with devices, and
+ * their reconstruction from devices alone. The decisions, in {@link io.ashlar.ops.tables.Rebuild}
+ * and {@code InSyncEstimate}, are pure functions of the device descriptions.
  */
 @NullMarked
 package io.ashlar.ops.tables;

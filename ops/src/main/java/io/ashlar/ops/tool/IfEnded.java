@@ -3,15 +3,15 @@ package io.ashlar.ops.tool;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What is to be done if the process is told to end, by Ctrl-C or a supervisor, before some work is.
- * It may run while that work goes on.
+ * Runs a cleanup action if the process is terminated, by Ctrl-C or a supervisor, before some work
+ * completes. The action is a shutdown hook and may run concurrently with that work.
  */
 public final class IfEnded implements AutoCloseable {
 
     private final Thread last;
     private final boolean armed;
 
-    /** Until this is closed. */
+    /** Registers the action until this object is closed. */
     public IfEnded(Runnable last) {
         this.last = Thread.ofPlatform().name("if-ended").unstarted(last);
         this.armed = arm();
@@ -22,13 +22,13 @@ public final class IfEnded implements AutoCloseable {
             Runtime.getRuntime().addShutdownHook(last);
             return true;
         } catch (IllegalStateException e) {
-            return false; // the process ends already, and this work is a part of that
+            return false; // already shutting down: this work is itself part of a cleanup
         }
     }
 
     /**
-     * The work is done. Does not return if the process was told to end before: what the work has
-     * made is being undone, and nobody may report it.
+     * Unregisters the action. If shutdown has already begun, this never returns: the work is being
+     * undone, so the caller must not report it as done.
      */
     @Override
     public void close() {

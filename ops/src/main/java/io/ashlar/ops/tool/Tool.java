@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A third-party program that does a command's work, and does it better than we would. */
+/** Runs an external program and captures its output, with standard error merged in. */
 public final class Tool {
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -23,9 +23,9 @@ public final class Tool {
     private final boolean ends;
 
     /**
-     * Names a program; it is looked for when it is run.
+     * Names a program, which is looked up in the PATH when it is run.
      *
-     * @param debianPackage what to install where it is missing
+     * @param debianPackage the package to suggest if the program is missing
      */
     public Tool(String program, String debianPackage) {
         this(program, debianPackage, false);
@@ -37,14 +37,15 @@ public final class Tool {
         this.ends = ends;
     }
 
-    /**
-     * The same program, which ends when this process is told to: nobody waits for its work then.
-     */
+    /** A copy whose child process is terminated when this process is. */
     public Tool endingWithUs() {
         return new Tool(program, debianPackage, true);
     }
 
-    /** Runs it to a good end and returns the JSON document that it printed, after whatever else. */
+    /**
+     * Runs the program, requires exit code 0, and parses its output as JSON from the first brace
+     * on.
+     */
     public JsonNode json(String... arguments) {
         String output = run(_ -> {}, arguments);
         try {
@@ -55,10 +56,10 @@ public final class Tool {
     }
 
     /**
-     * Runs it to a good end.
+     * Runs the program and requires exit code 0.
      *
-     * @param onLine told of every line, whether it ends in a line feed or a carriage return
-     * @return all that it printed
+     * @param onLine receives each line, whether it ends in a line feed or a carriage return
+     * @return the whole output
      */
     public String run(Consumer<String> onLine, String... arguments) {
         Ended ended = end(onLine, arguments);
@@ -68,17 +69,17 @@ public final class Tool {
         return ended.output;
     }
 
-    /** Runs it to a good end; all that it printed. */
+    /** Runs the program, requires exit code 0, and returns its output. */
     public String run(String... arguments) {
         return run(_ -> {}, arguments);
     }
 
-    /** Runs it to whatever end. */
+    /** Runs the program and returns its result, whatever the exit code. */
     public Ended end(String... arguments) {
         return end(_ -> {}, arguments);
     }
 
-    /** Asks it what it answers with 0 for yes and 1 for no. */
+    /** Runs the program as a test: exit code 0 means true, 1 means false, and others throw. */
     public boolean says(String... arguments) {
         Ended ended = end(_ -> {}, arguments);
         if (ended.code > 1) {
@@ -87,10 +88,10 @@ public final class Tool {
         return ended.code == 0;
     }
 
-    /** Its exit code, and all that it printed. */
+    /** The exit code and output of a program. */
     public record Ended(int code, String output) {
 
-        /** The exit code as a failure. */
+        /** An exception that reports the exit code and the output. */
         public StorageException failure(String program) {
             return new StorageException(
                     ErrorCode.IO, program + " exited with code " + code + ": " + output.strip());

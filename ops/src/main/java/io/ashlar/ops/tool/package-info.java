@@ -1,4 +1,7 @@
-/** Programs of others that do a part of the work, and do it better than we would. */
+/**
+ * Helpers for running external programs, such as qemu-img and mkfs, and for cleaning up when a
+ * command is interrupted.
+ */
 @NullMarked
 package io.ashlar.ops.tool;
 

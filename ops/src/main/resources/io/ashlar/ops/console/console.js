@@ -9,7 +9,7 @@ const LABELS = [['since', 'Since'], ['why', 'Why'], ['doing', 'Now'], ['todo', '
 const stale = document.getElementById('stale');
 const summary = document.getElementById('summary');
 
-async function ask(path) {
+async function fetchJson(path) {
   const answer = await fetch(path, { signal: AbortSignal.timeout(20_000) });
   if (!answer.ok) throw new Error((await answer.text()).trim());
   return answer.json();
@@ -48,7 +48,7 @@ function trouble(explanation) {
   );
 }
 
-/** With the beginning of each finding in words, which change as time goes by. */
+/** Adds each finding's start time and age as text, which changes as time passes. */
 function dated(explain) {
   const date = (finding) => (finding.sinceMillis
     ? { ...finding, since: `${moment(finding.sinceMillis)}, for ${past(finding.sinceMillis)}` }
@@ -75,7 +75,7 @@ const drawGroup = whenChanged((status) => {
     `Cluster ${status.cluster.slice(0, 8)}, ${count(status.peers.length, 'metadata peer')}, leader ${status.leader}`;
 });
 
-/** What all clients together do now. */
+/** Shows the total I/O of all clients. */
 const drawTraffic = whenChanged(({ volumes }) => {
   const sum = (key) => volumes.reduce((all, volume) => all + volume[key], 0);
   const requests = sum('reads') + sum('writes');
@@ -84,7 +84,7 @@ const drawTraffic = whenChanged(({ volumes }) => {
     : 'No client I/O';
 });
 
-/** What is on the page stays there when nobody answers; this says how old it is. */
+/** After a failed refresh the page keeps its data; this shows the error and the data's age. */
 function warn(why, atMillis) {
   const since = atMillis ? ` Showing data from ${new Date(atMillis).toLocaleTimeString()}.` : '';
   const text = why ? `${why}.${since}` : '';
@@ -94,9 +94,9 @@ function warn(why, atMillis) {
 
 let shownAt = 0;
 
-async function look() {
+async function refresh() {
   try {
-    const [state, volumes] = await Promise.all([ask('state.json'), ask('volumes.json')]);
+    const [state, volumes] = await Promise.all([fetchJson('state.json'), fetchJson('volumes.json')]);
     if (state.cluster) {
       shownAt = state.atMillis;
       drawGroup(state.cluster.status);
@@ -111,20 +111,20 @@ async function look() {
       summary.textContent = 'The cluster does not answer';
     }
     warn(state.failure, state.atMillis);
-    await lookCloser();
+    await refreshDetail();
   } catch (failure) {
     warn(`The console does not answer (${failure.message})`, shownAt);
   }
 }
 
-async function lookCloser() {
+async function refreshDetail() {
   const name = opened();
-  if (name) showDetail(name, await ask(`volume/${encodeURIComponent(name)}`));
+  if (name) showDetail(name, await fetchJson(`volume/${encodeURIComponent(name)}`));
 }
 
-document.addEventListener('opened', () => lookCloser().catch(() => {}));
+document.addEventListener('opened', () => refreshDetail().catch(() => {}));
 
 for (;;) {
-  if (!document.hidden) await look();
+  if (!document.hidden) await refresh();
   await new Promise((next) => setTimeout(next, EVERY_MILLIS));
 }

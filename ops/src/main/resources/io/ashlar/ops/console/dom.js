@@ -1,8 +1,8 @@
 /**
- * An element. Text stays text, whoever wrote it: nothing here reads HTML.
+ * Creates an element. Strings become text nodes and are never parsed as HTML.
  *
- * @param {string} name with classes, as in 'td.number'
- * @param {object} attributes an empty or false one is left out
+ * @param {string} name the tag with its classes, as in 'td.number'
+ * @param {object} attributes undefined and false values are omitted
  * @param {...(Node|string|number)} children
  */
 export function element(name, attributes = {}, ...children) {
@@ -16,14 +16,14 @@ export function element(name, attributes = {}, ...children) {
   return made;
 }
 
-/** Shows these instead of what was there; who was focused there, by id, still is. */
+/** Replaces the children of `parent`, and restores the focus by element id. */
 export function show(parent, ...children) {
   const focused = parent.contains(document.activeElement) ? document.activeElement.id : '';
   parent.replaceChildren(...children);
   if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
 }
 
-/** Calls `draw` with what it is given, unless that is what it was given last. */
+/** Wraps `draw` so that it is skipped when its arguments equal the previous ones. */
 export function whenChanged(draw) {
   let last;
   return (...values) => {

@@ -2,10 +2,10 @@ import { element } from './dom.js';
 import { bytes } from './words.js';
 
 const NEARLY_FULL = 0.9;
-/** With less than this free, writes fail: as in the alerts and in 'explain'. */
+/** A device with less free space is full. The alerts and 'explain' use the same threshold. */
 const FULL_BYTES = 1 << 20;
 
-/** One row a device; a server's own cells span those of its devices. */
+/** Draws one row per device. A server's own cells span the rows of its devices. */
 export function showServers(servers) {
   const table = document.getElementById('servers');
   table.querySelectorAll('tbody').forEach((old) => old.remove());
@@ -47,12 +47,12 @@ function deviceCells(device) {
   ];
 }
 
-/** Whether a device that is known to have room or not has none. */
+/** Whether a device is online and known to be full. */
 export function isFull(device) {
   return device.state === 'online' && typeof device.free === 'number' && device.free < FULL_BYTES;
 }
 
-/** What is free decides: a device needs room of its own beside what clients wrote. */
+/** Draws the usage bar from the free space, because a device also needs space for its own overhead. */
 function use(device) {
   if (device.free === null || device.free === undefined) return element('span.quiet', {}, 'unknown');
   const part = Math.min(1, Math.max(0, 1 - device.free / device.capacity));

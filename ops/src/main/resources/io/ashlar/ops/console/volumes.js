@@ -1,7 +1,7 @@
 import { element, show } from './dom.js';
 import { HEALTH, bytes, count, past, sentence } from './words.js';
 
-/** So many rows are drawn at once; the rest waits for a filter or a word. */
+/** The number of rows drawn at once. The filter and the 'Show more' button reveal the rest. */
 const STEP = 200;
 
 const ORDER = Object.keys(HEALTH);
@@ -15,19 +15,19 @@ let shown = STEP;
 /** Details of the volume that is open. */
 let open = { name: named(), detail: undefined };
 
-/** The volume that the address names, as in #volume/db. */
+/** The volume named in the URL fragment, as in #volume/db. */
 function named() {
   const [kind, name = ''] = location.hash.slice(1).split('/');
   return kind === 'volume' ? decodeURIComponent(name) : '';
 }
 
-/** Takes a new list, the worst first. */
+/** Shows a new list of volumes, the least healthy first. */
 export function showVolumes(all) {
   volumes = all.toSorted((a, b) => ORDER.indexOf(a.health) - ORDER.indexOf(b.health));
   draw();
 }
 
-/** Takes what clients do now, and what is copied; changes cells only, so that nothing moves. */
+/** Updates the I/O and resync figures in place, so that the rows do not move. */
 export function showRates(top) {
   rates = new Map(top.volumes.map((rate) => [rate.volume, rate]));
   for (const name of rows.querySelectorAll('button.name')) {
@@ -38,7 +38,7 @@ export function showRates(top) {
   }
 }
 
-/** Copying, bytes read and written, and how long a request took. */
+/** The texts for remaining resync bytes, read rate, write rate and mean latency. */
 function rateTexts(name) {
   const rate = rates.get(name);
   if (!rate) return ['', '', '', ''];
@@ -56,7 +56,7 @@ export function opened() {
   return open.name;
 }
 
-/** Takes details of a volume; late ones of another are left out. */
+/** Shows a volume's details. A late response for another volume is ignored. */
 export function showDetail(name, detail) {
   if (name !== open.name) return;
   open.detail = detail;
@@ -100,7 +100,7 @@ function row(volume) {
   return isOpen ? [closed, element('tr.detail', {}, element('td', { colspan: 8 }, ...detail()))] : [closed];
 }
 
-/** A block for each copy that there should be, filled if it can be read and has everything. */
+/** Draws a block for each configured mirror, filled if the mirror is in sync and reachable. */
 function copies({ mirrors, mirrorsReachable }) {
   const usable = mirrorsReachable ?? 0;
   const blocks = Array.from({ length: mirrors }, (_, i) => element(i < usable ? 'i' : 'i.missing'));

@@ -1,4 +1,4 @@
-/** Numbers and states as people say them. */
+/** Formats numbers, times and states for display. */
 
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 
@@ -16,7 +16,7 @@ export function count(number, noun) {
   return `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** The words of a volume's health, and how soon somebody should look. */
+/** The label and urgency of each health state. */
 export const HEALTH = {
   unavailable: { word: 'unavailable', urgency: 'stopped' },
   degraded: { word: 'degraded', urgency: 'degraded' },
@@ -32,7 +32,7 @@ export const URGENCY = {
   HEALTHY: 'Healthy',
 };
 
-/** How long ago, in the unit that tells enough. */
+/** The time since `millis`, in a suitable unit. */
 export function past(millis) {
   const seconds = Math.max(0, Math.round((Date.now() - millis) / 1000));
   if (seconds < 120) return `${5 * Math.ceil(seconds / 5)} s`;
@@ -40,14 +40,14 @@ export function past(millis) {
   return seconds < 172_800 ? `${Math.floor(seconds / 3600)} h` : `${Math.floor(seconds / 86_400)} days`;
 }
 
-/** The time of today, or the day as well. */
+/** Formats a time, with the date unless it is today. */
 export function moment(millis) {
   const at = new Date(millis);
   const today = at.toDateString() === new Date().toDateString();
   return at.toLocaleString([], { timeStyle: 'medium', hourCycle: 'h23', ...(today ? {} : { dateStyle: 'medium' }) });
 }
 
-/** As the beginning of a sentence. */
+/** Capitalizes the first letter. */
 export function sentence(text) {
   return text[0].toUpperCase() + text.slice(1);
 }
