@@ -14,7 +14,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The servers that the metadata group knows, as a client is to try them. */
+/**
+ * Tests the order in which a client tries the cluster's servers.
+ */
 class AddressesTest {
 
     private static ServerRow server(int number, ServerState state) {

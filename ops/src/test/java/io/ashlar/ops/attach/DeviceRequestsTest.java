@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Numbers of attributes are those of linux/nbd-netlink.h. */
+/**
+ * Tests requests to the kernel's driver against the attribute numbers of linux/nbd-netlink.h.
+ */
 class DeviceRequestsTest {
 
     private static final int SIZE_BYTES = 2;

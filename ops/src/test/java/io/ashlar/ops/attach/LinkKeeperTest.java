@@ -19,7 +19,7 @@ class LinkKeeperTest {
     private static final HostPort B = new HostPort("b", 1);
     private static final HostPort C = new HostPort("c", 1);
 
-    // Readings of such a clock may run over.
+    // A monotonic clock may overflow.
     private static final long NOW = Long.MAX_VALUE - 1;
 
     private static final Duration LIMIT = Duration.ofSeconds(5);

@@ -24,7 +24,9 @@ class NbdHandshakeTest {
     private static final String EXPORT = REPLY + "00000003" + "0000000c";
     private static final String ACK = REPLY + "00000001" + "00000000";
 
-    /** What a server would say, and what was said to it. */
+    /**
+     * A fake connection that replays a server's bytes and records the client's.
+     */
     private static final class Script implements Wire {
 
         private final ByteBuffer server;
@@ -105,7 +107,7 @@ class NbdHandshakeTest {
         assertEquals(unknown, unknown.goOnAs(seven, server, "db"));
         for (Export other :
                 List.of(
-                        new Export(100, 1, Optional.of(8L)), // made again
+                        new Export(100, 1, Optional.of(8L)), // recreated
                         new Export(99, 1, Optional.of(7L)),
                         new Export(99, 1, Optional.empty()))) {
             StorageException refusal =

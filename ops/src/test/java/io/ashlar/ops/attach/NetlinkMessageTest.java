@@ -12,7 +12,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages as Linux has them on little-endian machines. */
+/**
+ * Tests the netlink wire format of Linux on little-endian machines.
+ */
 class NetlinkMessageTest {
 
     private static final HexFormat HEX = HexFormat.of();

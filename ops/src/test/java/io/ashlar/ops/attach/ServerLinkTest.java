@@ -22,7 +22,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Over sockets of the loopback interface. */
+/**
+ * Tests connecting to servers over loopback sockets.
+ */
 @Timeout(60)
 class ServerLinkTest {
 
@@ -32,7 +34,9 @@ class ServerLinkTest {
                     + ("0000" + "0000000000001000" + "016d")
                     + ("0003e889045565a9" + "00000007" + "00000001" + "00000000");
 
-    /** Accepts as many connections as its backlog holds, and never says a word. */
+    /**
+     * A server that accepts connections into its backlog and never sends a greeting.
+     */
     private static ServerSocket silent() throws IOException {
         return new ServerSocket(0, 4, InetAddress.getLoopbackAddress());
     }
@@ -41,7 +45,9 @@ class ServerLinkTest {
         return new HostPort(server.getInetAddress().getHostAddress(), server.getLocalPort());
     }
 
-    /** Serves every volume to one client, until that closes. */
+    /**
+     * A server that serves any volume to one client, until the client disconnects.
+     */
     private static Thread serveOne(ServerSocket server) {
         return Thread.startVirtualThread(() -> {
             try (Socket client = server.accept()) {

@@ -23,14 +23,18 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a browser is given, and what it is refused. */
+/**
+ * Tests which HTTP requests the console serves and which it rejects.
+ */
 class ConsoleTest {
 
     private final Group group = new Group();
     private final Console console =
             Console.start(new HostPort("127.0.0.1", 0), new ClusterWatch(group, List::of));
 
-    /** A metadata group of one, which may fall silent. */
+    /**
+     * A single-peer metadata group that can be made to stop answering.
+     */
     private static final class Group implements MetadataClient {
         private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
         private volatile boolean silent;
@@ -57,7 +61,9 @@ class ConsoleTest {
         console.close();
     }
 
-    /** As it comes, with all headers. */
+    /**
+     * Returns the raw response, including all headers.
+     */
     private String request(String method, String path, String host) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), console.address().port())) {
@@ -115,7 +121,7 @@ class ConsoleTest {
         assertTrue(get("/state.json").contains("\"failure\":null"));
         group.silent = true;
         String later = get("/state.json");
-        while (!later.contains("\"failure\":\"nobody leads\"")) { // the answer before counts 1 s
+        while (!later.contains("\"failure\":\"nobody leads\"")) { // the previous result is cached for 1 s
             later = get("/state.json");
         }
         assertTrue(later.contains("\"servers\":0"), later);

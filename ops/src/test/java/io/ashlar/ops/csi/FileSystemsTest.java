@@ -17,7 +17,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On files, which the programs take for disks. */
+/**
+ * Tests formatting and repair on image files, which the tools treat like disks.
+ */
 class FileSystemsTest {
 
     private static final long SIZE = 32 << 20;

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The files that Kubernetes gets, in the order in which {@code kubectl apply} takes them. */
+/**
+ * Checks the Kubernetes manifests in the order in which {@code kubectl apply} reads them.
+ */
 class ManifestsTest {
 
     private static final Pattern NEW_NAMESPACE =

@@ -16,11 +16,11 @@ class SizesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0, 0, 1073741824", // nothing said
-        "1, 0, 16777216", // room for a file system
+        "0, 0, 1073741824", // no range given
+        "1, 0, 16777216", // minimum for a file system
         "16777217, 0, 17825792", // whole MiB
         "5368709120, 0, 5368709120",
-        "16777217, 17825792, 17825792", // just the limit
+        "16777217, 17825792, 17825792", // exactly the limit
         "0, 104857601, 104857600", // only a limit
         "0, 9223372036854775807, 1073741824"
     })
@@ -30,8 +30,8 @@ class SizesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "16777217, 16777218", // rounded up it is beyond the limit
-        "1, 1048576", // no room for a file system
+        "16777217, 16777218", // exceeds the limit when rounded up
+        "1, 1048576", // too small for a file system
         "20971520, 10485760",
         "-1, 0",
         "0, -1",

@@ -14,7 +14,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** This process gets the signal; without the handler it would end. */
+/**
+ * Sends SIGHUP to the test process, which would terminate without the handler.
+ */
 class HangupSignalTest {
 
     @Test

@@ -11,10 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What a process of ours logs, as Logback finds it set up. */
+/**
+ * Tests what a child process logs with the configuration that Logback discovers.
+ */
 class LogSetupTest {
 
-    /** Logs a line in the name of each part. */
+    /**
+     * Logs one line with each component's logger.
+     */
     static final class Speaker {
         private Speaker() {}
 

@@ -28,7 +28,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What is said of volumes and servers in trouble, from the tables of a real catalog. */
+/**
+ * Tests the diagnoses of volumes and servers against the tables of a real catalog.
+ */
 class ExplanationTest {
 
     private static final long GIB = 1L << 30;
@@ -181,7 +183,9 @@ class ExplanationTest {
         assertEquals(Urgency.HEALTHY, volume().urgency());
     }
 
-    /** All servers say that they have these master keys. */
+    /**
+     * Sends a heartbeat from each server that reports these master keys.
+     */
     private void hear(Set<MasterId> keys) {
         ServerReport report =
                 ServerReport.NONE.withAbilities(ServerReport.ABILITIES).withMasterKeys(keys);
@@ -251,7 +255,9 @@ class ExplanationTest {
         assertEquals(Urgency.AT_RISK, volume().urgency());
     }
 
-    /** The old one is another device in the same place. */
+    /**
+     * The replacement is a new device at the same path.
+     */
     @Test
     void aDiskThatWasReplacedIsNotToBeReplacedAgain() {
         ServerId server = holderOf(1);

@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tables are compared with devices that have gone on, lost something, or have too much. */
+/**
+ * Compares tables with devices that are newer, lack data, or hold extra mirrors.
+ */
 class AgreementTest {
 
     private static final UUID CLUSTER = new UUID(1, 1);
@@ -58,7 +60,9 @@ class AgreementTest {
         return servers;
     }
 
-    /** As two devices with a mirror each tell them. */
+    /**
+     * The tables rebuilt from two devices with one mirror each.
+     */
     private static MemoryTables tables() {
         Rebuild.Answers answers =
                 new Rebuild.Answers(Set.of(), false, Set.of(), Missing.NONE, false, "op", 5);

@@ -9,15 +9,18 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * An extent as the protocol treats it, in short: writes, mirrors that leave and come back,
- * takeovers that stop anywhere. It knows what was acknowledged, and what each mirror could say.
+ * A simplified model of the protocol for one extent: writes, mirrors that leave and resync, and takeovers that are interrupted at any step. It tracks the acknowledged writes and each mirror's stored state.
  */
 final class ModelExtent {
 
-    /** A change: two with the same place are the same. */
+    /**
+     * A change, identified by its position.
+     */
     record Change(Position at) {}
 
-    /** A mirror; its changes have the seqs from 1. */
+    /**
+     * A mirror. Its changes have consecutive sequence numbers from 1.
+     */
     static final class Copy {
         final long id;
         final List<Change> changes = new ArrayList<>();
@@ -64,7 +67,9 @@ final class ModelExtent {
     private long epoch;
     private boolean active;
 
-    /** What every in-sync mirror has, and a client may have read. */
+    /**
+     * The changes that every in-sync mirror has, and that a client may have read.
+     */
     List<Change> acknowledged = List.of();
 
     ModelExtent(long seed, int mirrors) {
@@ -103,7 +108,9 @@ final class ModelExtent {
         return of.stream().max((a, b) -> a.last().compareTo(b.last())).orElseThrow();
     }
 
-    /** A mirror that was replaced or is lost is no more a copy; its place is taken by a new one. */
+    /**
+     * Replaces a lost or retired mirror with a new one.
+     */
     private void add() {
         if (copies.size() < 5) {
             copies.add(new Copy(1 + copies.stream().mapToLong(copy -> copy.id).max().orElse(0)));
@@ -121,7 +128,7 @@ final class ModelExtent {
             }
         }
         if (kept.isEmpty() || chance(4)) {
-            return; // nobody answered, or the coordinator died
+            return; // no mirror answered, or the coordinator died
         }
         List<Change> all = List.copyOf(furthest(kept).changes);
         for (Copy copy : kept) {
@@ -138,7 +145,7 @@ final class ModelExtent {
         long first = all.size() + 1L;
         history.removeIf(start -> start.seq() >= first);
         history.add(new Position(epoch, first));
-        boolean hasty = chance(8); // it ends before all have made a note
+        boolean hasty = chance(8); // interrupted before all mirrors have recorded it
         for (Copy copy : kept) {
             if (!hasty || chance(2)) {
                 copy.toldVersion = setVersion;
@@ -171,7 +178,7 @@ final class ModelExtent {
             }
         }
         if (missed.containsAll(required) || (!missed.isEmpty() && chance(2))) {
-            active = false; // the coordinator dies with it under way
+            active = false; // the coordinator dies with the write in flight
             return;
         }
         for (Copy copy : missed) {

@@ -34,7 +34,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables from what devices say, and the questions where they do not say enough. */
+/**
+ * Tests rebuilding the tables from device descriptions, and the questions for the operator.
+ */
 class RebuildTest {
 
     private static final UUID CLUSTER = new UUID(1, 1);
@@ -50,7 +52,9 @@ class RebuildTest {
 
     private static final Rebuild.Answers NONE = answers(Set.of(), Set.of());
 
-    /** A volume of two extents with a mirror on each device; its ids follow from its own. */
+    /**
+     * Adds a volume of two extents with a mirror on each device, with ids derived from its own.
+     */
     private void volume(long id, String name, List<CutWords> cuts) {
         for (int index = 0; index < 2; index++) {
             long extent = 10 * id + index;
@@ -83,7 +87,9 @@ class RebuildTest {
         return servers(0);
     }
 
-    /** The last one described so many hours after the others. */
+    /**
+     * The descriptions, with the last one made this many hours after the others.
+     */
     private List<ServerWords> servers(int hours) {
         List<ServerWords> servers = new ArrayList<>();
         for (int n = 0; n < 3; n++) {
@@ -151,14 +157,16 @@ class RebuildTest {
         }
     }
 
-    /** As a plain volume it would be read as noise, and written in plain text. */
+    /**
+     * If it were recovered as unencrypted, reads would return ciphertext and writes store plaintext.
+     */
     @Test
     void anEncryptedVolumeStaysEncrypted() {
         WrappedKey key =
                 new WrappedKey(
                         new UUID(1, 2), new MasterId("2026", "0123456789abcdef"), "c2VhbGVk");
         volume(5, "db", List.of());
-        // The first was opened by a version that knows no keys.
+        // The first device was opened by a version without encryption.
         devices.subList(1, 3)
                 .forEach(device ->
                         device.replaceAll(
@@ -325,7 +333,7 @@ class RebuildTest {
                 5,
                 "db",
                 List.of(new CutWords(7, new Position(3, 4)), new CutWords(6, new Position(2, 9))));
-        // The second extent is as old as the third epoch: one snapshot is before it, one is not.
+        // The second extent was created in epoch 3, after one snapshot and before the other.
         devices.forEach(device -> device.replaceAll(RebuildTest::withoutSnapshotsIfSecond));
         List<SnapshotRow> snapshots = tables(Rebuild.of(servers(), NONE)).snapshots().rows();
         assertEquals(List.of("snapshot-6"), snapshots.stream().map(SnapshotRow::name).toList());

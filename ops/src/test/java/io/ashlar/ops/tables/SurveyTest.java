@@ -20,7 +20,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Descriptions are carried from machine to machine, and looked at on the way. */
+/**
+ * Tests description files, which operators copy between machines and may reformat.
+ */
 class SurveyTest {
 
     private static final ServerWords WORDS =

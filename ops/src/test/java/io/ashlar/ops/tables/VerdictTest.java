@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Whoever counts as in sync after a rebuild has every acknowledged write, or it is a question. */
+/**
+ * Checks that each mirror declared in sync by a rebuild has every acknowledged write, unless a doubt is reported.
+ */
 class VerdictTest {
 
     private static final int SEEDS = 20_000;
@@ -28,7 +30,9 @@ class VerdictTest {
         assertEquals(acknowledged, copy.changes.subList(0, acknowledged.size()), seed);
     }
 
-    /** A mirror that comes back copies what it does not share. */
+    /**
+     * A resyncing mirror copies the changes that are not in the shared history.
+     */
     private static void checkShares(Copy other, Copy source, Verdict verdict, String seed) {
         Position last = other.last();
         long shared = SharedHistory.lastShared(last, verdict.history());

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class ToolTest {
 
-    /** Another process, which is told to end while its tool is at work. */
+    /**
+     * A child process that is terminated while its tool is running.
+     */
     static final class Caller {
 
         private Caller() {}
@@ -34,7 +36,7 @@ class ToolTest {
                         .start();
         try (BufferedReader said = caller.inputReader()) {
             ProcessHandle tool = ProcessHandle.of(Long.parseLong(said.readLine())).orElseThrow();
-            caller.toHandle().destroy(); // that of a Process would close what we read
+            caller.toHandle().destroy(); // Process.destroy would close the stream being read
             tool.onExit().get(1, TimeUnit.MINUTES);
             assertTrue(caller.waitFor(1, TimeUnit.MINUTES));
             assertEquals(0, said.lines().count(), "what follows the tool did not run");
