@@ -31,8 +31,8 @@ public final class GrpcCalls implements Rpc {
     }
 
     @Override
-    public Client connect(Path socket, Duration patience) {
-        return new UnixClient(socket, patience);
+    public Client connect(Path socket, Duration timeout) {
+        return new UnixClient(socket, timeout);
     }
 
     static EventLoopGroup loop() {

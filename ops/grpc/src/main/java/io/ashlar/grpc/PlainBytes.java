@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 
 /** A marshaller that passes messages as raw bytes, leaving their decoding to the service. */
 enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
-    AS_THEY_ARE;
+    INSTANCE;
 
     @Override
     public InputStream stream(byte[] message) {
@@ -25,7 +25,7 @@ enum PlainBytes implements MethodDescriptor.Marshaller<byte[]> {
     }
 
     static MethodDescriptor<byte[], byte[]> method(String name) {
-        return MethodDescriptor.newBuilder(AS_THEY_ARE, AS_THEY_ARE)
+        return MethodDescriptor.newBuilder(INSTANCE, INSTANCE)
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(name)
                 .build();

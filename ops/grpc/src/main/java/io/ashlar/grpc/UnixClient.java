@@ -21,11 +21,11 @@ import java.util.concurrent.TimeUnit;
 final class UnixClient implements Rpc.Client {
 
     private final EventLoopGroup loop = GrpcCalls.loop();
-    private final Duration patience;
+    private final Duration timeout;
     private final ManagedChannel channel;
 
-    UnixClient(Path socket, Duration patience) {
-        this.patience = patience;
+    UnixClient(Path socket, Duration timeout) {
+        this.timeout = timeout;
         this.channel =
                 NettyChannelBuilder.forAddress(new DomainSocketAddress(socket.toFile()))
                         .channelType(EpollDomainSocketChannel.class)
@@ -41,7 +41,7 @@ final class UnixClient implements Rpc.Client {
     @Override
     public byte[] call(String method, byte[] request) {
         CallOptions limit =
-                CallOptions.DEFAULT.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+                CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
             return ClientCalls.blockingUnaryCall(
                     channel, PlainBytes.method(method), limit, request);

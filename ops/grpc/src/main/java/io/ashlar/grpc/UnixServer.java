@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class UnixServer implements Rpc.Server {
 
     private static final Logger LOG = LoggerFactory.getLogger(UnixServer.class);
-    private static final long LAST_ANSWERS_SECONDS = 5;
+    private static final long SHUTDOWN_SECONDS = 5;
 
     private final EventLoopGroup loop;
     private final ExecutorService threads;
@@ -101,7 +101,7 @@ final class UnixServer implements Rpc.Server {
     public void close() {
         server.shutdown();
         try {
-            if (!server.awaitTermination(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS)) {
+            if (!server.awaitTermination(SHUTDOWN_SECONDS, TimeUnit.SECONDS)) {
                 server.shutdownNow();
             }
         } catch (InterruptedException e) {

@@ -82,7 +82,7 @@ class PrometheusExporterTest {
     }
 
     @Test
-    void whatThereAreManyOfHasLabels() throws Exception {
+    void objectsWithManyInstancesHaveLabels() throws Exception {
         show("db-1");
         metrics.show(
                 "device", "/srv/a disk", Device.class, () -> new Device(7, 9, latency.counted()));
@@ -93,10 +93,12 @@ class PrometheusExporterTest {
         assertHas(lines, "ashlar_volume_bytes_total{operation=\"read\",volume=\"db-1\"} 4096.0");
         assertHas(
                 lines,
-                "ashlar_volume_request_seconds_buckets{le=\"0.0001\",operation=\"read\",volume=\"db-1\"} 0.0");
+                "ashlar_volume_request_seconds_buckets{le=\"0.0001\",operation=\"read\",volume=\"db-1\"}"
+                        + " 0.0");
         assertHas(
                 lines,
-                "ashlar_volume_request_seconds_buckets{le=\"0.0003\",operation=\"read\",volume=\"db-1\"} 1.0");
+                "ashlar_volume_request_seconds_buckets{le=\"0.0003\",operation=\"read\",volume=\"db-1\"}"
+                        + " 1.0");
         assertHas(lines, "ashlar_volume_serving{volume=\"db-1\"} 1.0");
         assertHas(lines, "ashlar_volume_mirror_lag_seconds{volume=\"db-1\"} 0.25");
         assertHas(lines, "ashlar_device_free_bytes{device=\"/srv/a disk\"} 7.0");
@@ -154,7 +156,7 @@ class PrometheusExporterTest {
     }
 
     @Test
-    void anAddressInUseIsSaidSo() throws Exception {
+    void reportsAnAddressInUse() throws Exception {
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(address);
             assertThrows(

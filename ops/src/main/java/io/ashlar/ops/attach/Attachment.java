@@ -43,7 +43,7 @@ public final class Attachment implements AutoCloseable {
             String volume, NbdDevice device, int links, Duration requestLimit, Duration deadLimit) {
 
         /** A server drops an unreachable client within 4.5 s (see NbdLimits). */
-        private static final Duration SERVERS_KNOW = Duration.ofSeconds(5);
+        private static final Duration MIN_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
         /** Checks the bounds. */
         public Wish {
@@ -51,10 +51,10 @@ public final class Attachment implements AutoCloseable {
                 throw new IllegalArgumentException(
                         "connections must be 1 to " + NbdDriver.MAX_LINKS + ": " + links);
             }
-            if (requestLimit.compareTo(SERVERS_KNOW) < 0) {
+            if (requestLimit.compareTo(MIN_REQUEST_TIMEOUT) < 0) {
                 throw new IllegalArgumentException(
                         "the request timeout must be at least "
-                                + SERVERS_KNOW.toSeconds()
+                                + MIN_REQUEST_TIMEOUT.toSeconds()
                                 + " s: until then, a partitioned server may still execute a request"
                                 + " that it has received");
             }
@@ -71,8 +71,8 @@ public final class Attachment implements AutoCloseable {
             return "ashlar:" + volume + export.volume().map(id -> ":" + id).orElse("");
         }
 
-        private Terms terms(NbdHandshake.Export export) {
-            return new Terms(
+        private DeviceSettings settings(NbdHandshake.Export export) {
+            return new DeviceSettings(
                     identity(export), export.bytes(), export.flags(), requestLimit, deadLimit);
         }
     }
@@ -80,7 +80,7 @@ public final class Attachment implements AutoCloseable {
     private final Wish wish;
     private final Supplier<List<HostPort>> servers;
     private final NbdDriver driver;
-    private final LinkKeeper keeper;
+    private final ReconnectPolicy policy;
     private final HostPort first;
     private final boolean takenOver;
     private NbdHandshake.Export attached;
@@ -100,10 +100,11 @@ public final class Attachment implements AutoCloseable {
             links.forEach(ServerLink::close);
         }
         Collections.rotate(known, -known.indexOf(first));
-        this.keeper = new LinkKeeper(wish.links(), known, wish.requestLimit(), System.nanoTime());
+        this.policy =
+                new ReconnectPolicy(wish.links(), known, wish.requestLimit(), System.nanoTime());
         if (takenOver) {
             // Connections may have failed while no process was monitoring the device.
-            keeper.died(wish.links());
+            policy.died(wish.links());
         }
     }
 
@@ -147,7 +148,7 @@ public final class Attachment implements AutoCloseable {
         NbdDriver.Answer answer =
                 driver.attach(
                         wish.device(),
-                        wish.terms(one.export()),
+                        wish.settings(one.export()),
                         links.stream().map(ServerLink::descriptor).toList());
         if (answer == NbdDriver.Answer.DONE) {
             return false;
@@ -182,10 +183,10 @@ public final class Attachment implements AutoCloseable {
         boolean attached = true;
         while (attached) {
             attached =
-                    switch (keeper.next(System.nanoTime())) {
-                        case LinkKeeper.Offer(HostPort server) -> offer(server);
-                        case LinkKeeper.Resize() -> resize();
-                        case LinkKeeper.Wait(Duration time) ->
+                    switch (policy.next(System.nanoTime())) {
+                        case ReconnectPolicy.Offer(HostPort server) -> offer(server);
+                        case ReconnectPolicy.Resize() -> resize();
+                        case ReconnectPolicy.Wait(Duration time) ->
                                 listen(time) || driver.attached(wish.device());
                     };
         }
@@ -196,7 +197,7 @@ public final class Attachment implements AutoCloseable {
         int dead = driver.awaitDeadLinks(wish.device(), time);
         if (dead > 0) {
             LOG.warn("{}: {} of its connections failed", wish.device(), dead);
-            keeper.died(dead);
+            policy.died(dead);
         }
         return dead > 0;
     }
@@ -207,9 +208,9 @@ public final class Attachment implements AutoCloseable {
             return offer(server, link);
         } catch (StorageException e) {
             LOG.warn("{}: {}", wish.device(), e.getMessage());
-            keeper.failed(System.nanoTime());
-            if (keeper.roundFailed()) {
-                keeper.learn(knownNow());
+            policy.failed(System.nanoTime());
+            if (policy.roundFailed()) {
+                policy.updateServers(currentServers());
             }
             return true;
         }
@@ -217,15 +218,15 @@ public final class Attachment implements AutoCloseable {
 
     /** Returns whether the device is still attached. */
     private boolean resize() {
-        keeper.resized();
-        if (driver.resize(wish.device(), wish.terms(attached)) != NbdDriver.Answer.DONE) {
+        policy.resized();
+        if (driver.resize(wish.device(), wish.settings(attached)) != NbdDriver.Answer.DONE) {
             return false;
         }
         LOG.info("{} has {} bytes now", wish.device(), attached.bytes());
         return true;
     }
 
-    private List<HostPort> knownNow() {
+    private List<HostPort> currentServers() {
         try {
             return servers.get();
         } catch (StorageException e) {
@@ -235,9 +236,9 @@ public final class Attachment implements AutoCloseable {
     }
 
     private boolean offer(HostPort server, ServerLink link) {
-        attached = attached.goOnAs(link.export(), server, wish.volume());
+        attached = attached.afterReconnect(link.export(), server, wish.volume());
         NbdDriver.Answer answer =
-                driver.offer(wish.device(), wish.terms(attached), link.descriptor());
+                driver.offer(wish.device(), wish.settings(attached), link.descriptor());
         if (answer != NbdDriver.Answer.DONE) {
             return false;
         }
@@ -246,9 +247,9 @@ public final class Attachment implements AutoCloseable {
         listen(Duration.ZERO);
         if (link.taken()) {
             LOG.info("{} goes on over a new connection to {}", wish.device(), server);
-            keeper.taken(System.nanoTime());
+            policy.taken(System.nanoTime());
         } else {
-            keeper.notNeeded(System.nanoTime());
+            policy.notNeeded(System.nanoTime());
         }
         return true;
     }
@@ -259,7 +260,7 @@ public final class Attachment implements AutoCloseable {
      */
     public static boolean living(NbdDevice device) {
         try (NbdDriver driver = NbdDriver.open()) {
-            return device.identity().filter(name -> driver.living(device, name)).isPresent();
+            return device.identity().filter(name -> driver.isConfigured(device, name)).isPresent();
         }
     }
 

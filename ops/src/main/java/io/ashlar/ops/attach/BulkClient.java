@@ -27,7 +27,7 @@ public final class BulkClient implements AutoCloseable {
     private final List<HostPort> servers;
     private volatile BulkConnection connection;
     private volatile boolean writeThrough;
-    private Optional<StorageException> over = Optional.empty();
+    private Optional<StorageException> failure = Optional.empty();
 
     private BulkClient(BulkExport export, List<String> contexts) {
         this.export = export;
@@ -76,21 +76,21 @@ public final class BulkClient implements AutoCloseable {
 
     /** Replaces a broken connection. The first thread to arrive does this for all threads. */
     private synchronized void reconnect() {
-        if (over.isEmpty() && connection.broken()) {
+        if (failure.isEmpty() && connection.broken()) {
             servers.remove(connection.server());
             servers.addLast(connection.server());
             try {
                 connection = connect();
             } catch (StorageException e) {
-                over = Optional.of(e);
+                failure = Optional.of(e);
             }
         }
-        if (over.isPresent()) {
-            throw over.get();
+        if (failure.isPresent()) {
+            throw failure.get();
         }
     }
 
-    private <T> T ask(Function<BulkConnection, T> request) {
+    private <T> T call(Function<BulkConnection, T> request) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return request.apply(connection);
@@ -104,10 +104,10 @@ public final class BulkClient implements AutoCloseable {
         }
     }
 
-    private void tell(Consumer<BulkConnection> request) {
-        ask(at -> {
-            request.accept(at);
-            return at;
+    private void run(Consumer<BulkConnection> request) {
+        call(current -> {
+            request.accept(current);
+            return current;
         });
     }
 
@@ -127,17 +127,17 @@ public final class BulkClient implements AutoCloseable {
 
     /** Reads at an offset in bytes. */
     public byte[] read(long offset, int length) {
-        return ask(at -> at.read(offset, length));
+        return call(current -> current.read(offset, length));
     }
 
     /** Writes a part of an array. */
     public void write(long offset, byte[] data, int from, int count) {
-        tell(at -> at.write(offset, data, from, count, writeThrough));
+        run(current -> current.write(offset, data, from, count, writeThrough));
     }
 
     /** Zeros a range and frees its space. */
     public void zero(long offset, long length) {
-        tell(at -> at.zero(offset, length, writeThrough));
+        run(current -> current.zero(offset, length, writeThrough));
     }
 
     /**
@@ -156,13 +156,13 @@ public final class BulkClient implements AutoCloseable {
      * cover only the start of the range.
      */
     public List<List<Run>> status(long offset, int length) {
-        return ask(at -> at.status(offset, length));
+        return call(current -> current.status(offset, length));
     }
 
     /** Closes the connection. Requests in flight fail. */
     @Override
     public synchronized void close() {
-        over = Optional.of(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));
+        failure = Optional.of(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));
         connection.close();
     }
 }

@@ -27,7 +27,7 @@ import java.util.concurrent.locks.ReentrantLock;
 final class BulkConnection implements AutoCloseable {
 
     /** The maximum length of a read or write. */
-    private static final int MOST_BYTES = 32 << 20;
+    private static final int MAX_PAYLOAD_BYTES = 32 << 20;
 
     private static final int REQUEST = 0x25609513;
     private static final int SIMPLE_REPLY = 0x67446698;
@@ -52,11 +52,11 @@ final class BulkConnection implements AutoCloseable {
     private final SocketWire wire;
     private final NbdHandshake.Export export;
     private final List<Integer> contexts;
-    private final Duration patience;
+    private final Duration timeout;
     private final ReentrantLock sending = new ReentrantLock();
-    private final Map<Long, Request> open = new ConcurrentHashMap<>();
+    private final Map<Long, Request> inFlight = new ConcurrentHashMap<>();
     private final AtomicLong cookies = new AtomicLong();
-    private volatile long heardAt = System.nanoTime();
+    private volatile long lastReplyAt = System.nanoTime();
     private volatile Optional<StorageException> broken = Optional.empty();
 
     /** A request in flight, with the reply chunks received so far. */
@@ -83,8 +83,8 @@ final class BulkConnection implements AutoCloseable {
             SocketWire wire,
             NbdHandshake.Export export,
             List<Integer> contexts,
-            Duration patience) {
-        this.patience = patience;
+            Duration timeout) {
+        this.timeout = timeout;
         this.server = server;
         this.wire = wire;
         this.export = export;
@@ -93,23 +93,23 @@ final class BulkConnection implements AutoCloseable {
 
     static BulkConnection attach(HostPort server, BulkExport export, List<String> contexts) {
         Optional<TlsFiles> tls = export.tls();
-        SocketWire wire = SocketWire.connect(server, ServerLink.GREETING);
+        SocketWire wire = SocketWire.connect(server, ServerLink.GREETING_TIMEOUT);
         try {
-            wire.patience(ServerLink.GREETING);
+            wire.setTimeout(ServerLink.GREETING_TIMEOUT);
             NbdHandshake handshake = new NbdHandshake(wire);
             handshake.begin();
             if (tls.isPresent()) {
                 handshake.startTls();
                 wire.encrypt(tls.get());
             }
-            wire.patience(ServerLink.TAKEOVER);
+            wire.setTimeout(ServerLink.TAKEOVER_TIMEOUT);
             handshake.structuredReplies();
             List<Integer> ids =
                     contexts.isEmpty() ? List.of() : handshake.select(export.name(), contexts);
             BulkConnection client =
                     new BulkConnection(
                             server, wire, handshake.go(export.name()), ids, export.patience());
-            wire.patience(Duration.ZERO);
+            wire.setTimeout(Duration.ZERO);
             Thread.ofVirtual().name("replies of " + server).start(client::receive);
             return client;
         } catch (StorageException e) {
@@ -135,12 +135,12 @@ final class BulkConnection implements AutoCloseable {
     /** Reads at an offset in bytes. */
     byte[] read(long offset, int length) {
         Request request = new Request(offset, new byte[length]);
-        return ask(READ, false, length, request, new byte[0], 0, 0).data;
+        return execute(READ, false, length, request, new byte[0], 0, 0).data;
     }
 
     /** Writes a part of an array. */
     void write(long offset, byte[] data, int from, int count, boolean fua) {
-        ask(WRITE, fua, count, new Request(offset, new byte[0]), data, from, count);
+        execute(WRITE, fua, count, new Request(offset, new byte[0]), data, from, count);
     }
 
     /** Zeros a range and frees its space. */
@@ -148,21 +148,21 @@ final class BulkConnection implements AutoCloseable {
         long at = offset;
         while (at < offset + length) {
             int part = (int) Math.min(1 << 30, offset + length - at);
-            ask(WRITE_ZEROES, fua, part, new Request(at, new byte[0]), new byte[0], 0, 0);
+            execute(WRITE_ZEROES, fua, part, new Request(at, new byte[0]), new byte[0], 0, 0);
             at += part;
         }
     }
 
     /** Makes all completed writes durable. */
     void flush() {
-        ask(FLUSH, false, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
+        execute(FLUSH, false, 0, new Request(0, new byte[0]), new byte[0], 0, 0);
     }
 
     /** The block status of a range of at most 2 GiB, with at least one run per context. */
     List<List<Run>> status(long offset, int length) {
         Request request = new Request(offset, new byte[0]);
         Map<Integer, List<Run>> runs =
-                ask(BLOCK_STATUS, false, length, request, new byte[0], 0, 0).runs;
+                execute(BLOCK_STATUS, false, length, request, new byte[0], 0, 0).runs;
         if (!runs.keySet().containsAll(contexts)) {
             throw failed("the server's block status reply lacks a requested context");
         }
@@ -180,7 +180,7 @@ final class BulkConnection implements AutoCloseable {
                 .array();
     }
 
-    private Request ask(
+    private Request execute(
             short type,
             boolean fua,
             int length,
@@ -189,14 +189,14 @@ final class BulkConnection implements AutoCloseable {
             int from,
             int count) {
         long cookie = cookies.incrementAndGet();
-        open.put(cookie, request);
-        watch(request, patience.toNanos());
+        inFlight.put(cookie, request);
+        watch(request, timeout.toNanos());
         byte[] head = header(type, fua, cookie, request.offset, length);
         sending.lock();
         try {
             wire.send(data, from, count, Optional.of(head));
         } catch (StorageException e) {
-            breakOff(e);
+            abort(e);
         } finally {
             sending.unlock();
         }
@@ -224,12 +224,12 @@ final class BulkConnection implements AutoCloseable {
     }
 
     private void overdue(Request request) {
-        long left = heardAt + patience.toNanos() - System.nanoTime();
+        long left = lastReplyAt + timeout.toNanos() - System.nanoTime();
         if (left > 0) {
             watch(request, left); // other replies arrive, so the server is only slow
         } else {
             wire.reset();
-            breakOff(failed("no answer within " + patience.toSeconds() + " s"));
+            abort(failed("no answer within " + timeout.toSeconds() + " s"));
         }
     }
 
@@ -237,16 +237,16 @@ final class BulkConnection implements AutoCloseable {
         try {
             while (broken.isEmpty()) {
                 receiveOne();
-                heardAt = System.nanoTime();
+                lastReplyAt = System.nanoTime();
             }
         } catch (StorageException e) {
-            breakOff(e);
+            abort(e);
         }
     }
 
-    private void breakOff(StorageException why) {
+    private void abort(StorageException why) {
         broken = Optional.of(why);
-        open.values().forEach(request -> request.answer.completeExceptionally(why));
+        inFlight.values().forEach(request -> request.answer.completeExceptionally(why));
         wire.close();
     }
 
@@ -260,7 +260,7 @@ final class BulkConnection implements AutoCloseable {
             if (error != 0) {
                 request.error = Optional.of(refused(error, ""));
             }
-            open.remove(cookie);
+            inFlight.remove(cookie);
             request.end();
         } else if (magic == CHUNK) {
             ByteBuffer head = ByteBuffer.wrap(wire.receive(16));
@@ -270,7 +270,7 @@ final class BulkConnection implements AutoCloseable {
             Request request = request(cookie);
             take(request, type, head.getInt());
             if ((flags & DONE) != 0) {
-                open.remove(cookie);
+                inFlight.remove(cookie);
                 request.end();
             }
         } else {
@@ -279,7 +279,7 @@ final class BulkConnection implements AutoCloseable {
     }
 
     private Request request(long cookie) {
-        Request request = open.get(cookie);
+        Request request = inFlight.get(cookie);
         if (request == null) {
             throw failed("the server replied to an unknown request");
         }
@@ -293,7 +293,7 @@ final class BulkConnection implements AutoCloseable {
         } else if (type == OFFSET_HOLE && length == 12) {
             ByteBuffer hole = ByteBuffer.wrap(wire.receive(12));
             within(request, hole.getLong(), hole.getInt()); // the array is already zeroed
-        } else if (length < 0 || length > MOST_BYTES) {
+        } else if (length < 0 || length > MAX_PAYLOAD_BYTES) {
             throw failed("the server sent an invalid reply length of " + length + " bytes");
         } else {
             take(request, type, ByteBuffer.wrap(wire.receive(length)));
@@ -342,10 +342,10 @@ final class BulkConnection implements AutoCloseable {
                 wire.send(header(DISCONNECT, false, 0, 0, 0));
             }
         } catch (StorageException e) {
-            breakOff(e); // the connection has already failed
+            abort(e); // the connection has already failed
         } finally {
             sending.unlock();
         }
-        breakOff(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));
+        abort(new StorageException(ErrorCode.UNAVAILABLE, "the client was closed"));
     }
 }

@@ -28,40 +28,41 @@ final class DeviceRequests {
     private DeviceRequests() {}
 
     /** Configures a device that has no connections yet. */
-    static Attributes attach(NbdDevice device, Terms terms, List<Integer> sockets) {
-        return connected(device, terms, sockets)
-                .with(SIZE_BYTES, terms.bytes())
+    static Attributes attach(NbdDevice device, DeviceSettings settings, List<Integer> sockets) {
+        return connected(device, settings, sockets)
+                .with(SIZE_BYTES, settings.bytes())
                 .with(BLOCK_SIZE_BYTES, SECTOR_BYTES)
-                .with(SERVER_FLAGS, (long) terms.flags());
+                .with(SERVER_FLAGS, (long) settings.flags());
     }
 
     /** Adds a connection that replaces a dead one. */
-    static Attributes offer(NbdDevice device, Terms terms, int socket) {
-        return connected(device, terms, List.of(socket));
+    static Attributes offer(NbdDevice device, DeviceSettings settings, int socket) {
+        return connected(device, settings, List.of(socket));
     }
 
     /** Sets the size. Send it only when no request is waiting for a connection. */
-    static Attributes resize(NbdDevice device, Terms terms) {
-        return named(device, terms).with(SIZE_BYTES, terms.bytes());
+    static Attributes resize(NbdDevice device, DeviceSettings settings) {
+        return named(device, settings).with(SIZE_BYTES, settings.bytes());
     }
 
     /** An empty reconfiguration, which succeeds only on an attached device. */
-    static Attributes nothing(NbdDevice device, String identity) {
+    static Attributes probe(NbdDevice device, String identity) {
         return Attributes.none().with(INDEX, device.index()).with(BACKEND_IDENTIFIER, identity);
     }
 
-    private static Attributes connected(NbdDevice device, Terms terms, List<Integer> sockets) {
+    private static Attributes connected(
+            NbdDevice device, DeviceSettings settings, List<Integer> sockets) {
         Attributes items = Attributes.none();
         for (int socket : sockets) {
             items = items.with(SOCK_ITEM, Attributes.none().with(SOCK_FD, socket));
         }
-        return named(device, terms)
-                .with(TIMEOUT, terms.requestLimit().toSeconds())
-                .with(DEAD_CONN_TIMEOUT, terms.deadLimit().toSeconds())
+        return named(device, settings)
+                .with(TIMEOUT, settings.requestLimit().toSeconds())
+                .with(DEAD_CONN_TIMEOUT, settings.deadLimit().toSeconds())
                 .with(SOCKETS, items);
     }
 
-    private static Attributes named(NbdDevice device, Terms terms) {
-        return nothing(device, terms.identity());
+    private static Attributes named(NbdDevice device, DeviceSettings settings) {
+        return probe(device, settings.identity());
     }
 }

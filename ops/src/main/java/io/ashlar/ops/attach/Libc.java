@@ -116,11 +116,13 @@ final class Libc {
     static int option(int socket, int level, int name, byte[] value) {
         return (int)
                 make((state, arena) -> {
-                    MemorySegment room = arena.allocate(value.length);
+                    MemorySegment buffer = arena.allocate(value.length);
                     MemorySegment length = arena.allocateFrom(JAVA_INT, value.length);
                     int result =
-                            (int) GET_OPTION.invokeExact(state, socket, level, name, room, length);
-                    MemorySegment.copy(room, JAVA_BYTE, 0, value, 0, value.length);
+                            (int)
+                                    GET_OPTION.invokeExact(
+                                            state, socket, level, name, buffer, length);
+                    MemorySegment.copy(buffer, JAVA_BYTE, 0, value, 0, value.length);
                     return result;
                 });
     }
@@ -142,11 +144,13 @@ final class Libc {
     static int receive(int socket, ByteBuffer into, int flags) {
         return (int)
                 make((state, arena) -> {
-                    MemorySegment room = arena.allocate(into.remaining());
+                    MemorySegment buffer = arena.allocate(into.remaining());
                     long length =
-                            (long) RECEIVE.invokeExact(state, socket, room, room.byteSize(), flags);
+                            (long)
+                                    RECEIVE.invokeExact(
+                                            state, socket, buffer, buffer.byteSize(), flags);
                     if (length > 0) {
-                        into.put(room.asSlice(0, length).asByteBuffer());
+                        into.put(buffer.asSlice(0, length).asByteBuffer());
                     }
                     return length;
                 });

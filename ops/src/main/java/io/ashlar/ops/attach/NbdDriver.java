@@ -47,12 +47,12 @@ final class NbdDriver implements AutoCloseable {
     private static final int EINVAL = -22;
 
     private final Netlink requests;
-    private final Netlink news;
+    private final Netlink notifications;
     private final int family;
 
-    private NbdDriver(Netlink requests, Netlink news, int family) {
+    private NbdDriver(Netlink requests, Netlink notifications, int family) {
         this.requests = requests;
-        this.news = news;
+        this.notifications = notifications;
         this.family = family;
     }
 
@@ -63,9 +63,9 @@ final class NbdDriver implements AutoCloseable {
      */
     static NbdDriver open() {
         Netlink requests = Netlink.open();
-        Netlink news = Netlink.open();
+        Netlink notifications = Netlink.open();
         Netlink.Outcome found =
-                requests.ask(
+                requests.request(
                         CONTROL_FAMILY, GET_FAMILY, Attributes.none().with(FAMILY_NAME, "nbd"));
         if (found.error() == ENOENT) {
             throw new StorageException(
@@ -76,16 +76,16 @@ final class NbdDriver implements AutoCloseable {
         Attributes known = found.answers().getFirst().attributes();
         for (Attributes group : known.nested(GROUPS).each()) {
             if (group.text(GROUP_NAME).orElse("").equals("nbd_mc_group")) {
-                news.join(group.number(GROUP_ID).orElseThrow());
+                notifications.join(group.number(GROUP_ID).orElseThrow());
             }
         }
-        return new NbdDriver(requests, news, known.number(FAMILY_ID).orElseThrow());
+        return new NbdDriver(requests, notifications, known.number(FAMILY_ID).orElseThrow());
     }
 
     /** Attaches a device, using sockets that have completed the NBD handshake. */
-    Answer attach(NbdDevice device, Terms terms, List<Integer> sockets) {
-        Attributes what = DeviceRequests.attach(device, terms, sockets);
-        int error = requests.ask(family, CONNECT, what).error();
+    Answer attach(NbdDevice device, DeviceSettings settings, List<Integer> sockets) {
+        Attributes what = DeviceRequests.attach(device, settings, sockets);
+        int error = requests.request(family, CONNECT, what).error();
         if (error == EBUSY) {
             return Answer.IN_USE;
         }
@@ -97,26 +97,26 @@ final class NbdDriver implements AutoCloseable {
      * Offers a replacement for a dead connection. The driver also answers DONE if no connection is
      * dead, and then does not take the socket.
      */
-    Answer offer(NbdDevice device, Terms terms, int socket) {
+    Answer offer(NbdDevice device, DeviceSettings settings, int socket) {
         return reconfigure(
-                DeviceRequests.offer(device, terms, socket), "add a connection to " + device);
+                DeviceRequests.offer(device, settings, socket), "add a connection to " + device);
     }
 
     /** Resizes a device. Blocks until all requests in flight have completed. */
-    Answer resize(NbdDevice device, Terms terms) {
-        return reconfigure(DeviceRequests.resize(device, terms), "resize " + device);
+    Answer resize(NbdDevice device, DeviceSettings settings) {
+        return reconfigure(DeviceRequests.resize(device, settings), "resize " + device);
     }
 
     /**
      * Whether a device is attached. Unlike {@code attached}, false for an open, detached device.
      */
-    boolean living(NbdDevice device, String identity) {
-        return reconfigure(DeviceRequests.nothing(device, identity), "query " + device)
+    boolean isConfigured(NbdDevice device, String identity) {
+        return reconfigure(DeviceRequests.probe(device, identity), "query " + device)
                 == Answer.DONE;
     }
 
     private Answer reconfigure(Attributes what, String purpose) {
-        int error = requests.ask(family, RECONFIGURE, what).error();
+        int error = requests.request(family, RECONFIGURE, what).error();
         if (error == EINVAL) {
             return Answer.NOT_ATTACHED;
         }
@@ -127,7 +127,7 @@ final class NbdDriver implements AutoCloseable {
     /** Disconnects a device. Waiting requests fail. */
     void detach(NbdDevice device) {
         check(
-                requests.ask(
+                requests.request(
                                 family,
                                 DISCONNECT,
                                 Attributes.none().with(DeviceRequests.INDEX, device.index()))
@@ -138,7 +138,7 @@ final class NbdDriver implements AutoCloseable {
     /** Whether the device is attached, or was detached but is still open. */
     boolean attached(NbdDevice device) {
         Netlink.Outcome outcome =
-                requests.ask(
+                requests.request(
                         family,
                         STATUS,
                         Attributes.none().with(DeviceRequests.INDEX, device.index()));
@@ -157,12 +157,12 @@ final class NbdDriver implements AutoCloseable {
      */
     int awaitDeadLinks(NbdDevice device, Duration limit) {
         int dead = 0;
-        List<NetlinkMessage> heard = news.await(limit);
-        while (!heard.isEmpty()) {
-            for (NetlinkMessage message : heard) {
+        List<NetlinkMessage> received = notifications.await(limit);
+        while (!received.isEmpty()) {
+            for (NetlinkMessage message : received) {
                 dead += deadLinks(device, message);
             }
-            heard = news.await(Duration.ZERO);
+            received = notifications.await(Duration.ZERO);
         }
         return dead;
     }
@@ -174,7 +174,7 @@ final class NbdDriver implements AutoCloseable {
                             && what.number(DeviceRequests.INDEX).orElse(-1) == device.index() ->
                     1;
             case NetlinkMessage.Lost _ -> MAX_LINKS;
-            case NetlinkMessage.Generic _, NetlinkMessage.Ended _ -> 0;
+            case NetlinkMessage.Generic _, NetlinkMessage.Ack _ -> 0;
         };
     }
 
@@ -193,6 +193,6 @@ final class NbdDriver implements AutoCloseable {
     @Override
     public void close() {
         requests.close();
-        news.close();
+        notifications.close();
     }
 }

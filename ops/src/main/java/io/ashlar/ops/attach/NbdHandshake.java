@@ -36,7 +36,7 @@ final class NbdHandshake {
          *
          * @throws StorageException {@code CONFLICT} if it is another volume or has shrunk
          */
-        Export goOnAs(Export now, HostPort server, String name) {
+        Export afterReconnect(Export now, HostPort server, String name) {
             boolean other =
                     volume.isPresent() && now.volume.isPresent() && !volume.equals(now.volume);
             if (other || now.bytes < bytes) {
@@ -63,7 +63,7 @@ final class NbdHandshake {
 
         private Export described(ByteBuffer info) {
             if (info.remaining() != 10) {
-                throw strange("the server's export information is malformed");
+                throw protocolError("the server's export information is malformed");
             }
             return new Export(info.getLong(), Short.toUnsignedInt(info.getShort()), volume);
         }
@@ -113,14 +113,14 @@ final class NbdHandshake {
         if (greeting.getLong() != GREETING
                 || greeting.getLong() != OPTION
                 || (flags & FIXED_NEWSTYLE) == 0) {
-            throw strange("not an NBD server: invalid greeting");
+            throw protocolError("not an NBD server: invalid greeting");
         }
         wire.send(ByteBuffer.allocate(4).putInt(flags & (FIXED_NEWSTYLE | NO_ZEROES)).array());
     }
 
     /** Negotiates STARTTLS. The caller then performs the TLS handshake. */
     void startTls() {
-        ask(STARTTLS, new byte[0]);
+        sendOption(STARTTLS, new byte[0]);
         if (reply(STARTTLS).kind != ACK) {
             throw new StorageException(
                     ErrorCode.INVALID,
@@ -130,13 +130,13 @@ final class NbdHandshake {
     }
 
     void structuredReplies() {
-        ask(STRUCTURED_REPLY, new byte[0]);
+        sendOption(STRUCTURED_REPLY, new byte[0]);
         Reply reply = reply(STRUCTURED_REPLY);
         if (reply.kind == ERR_TLS_REQD) {
             throw new StorageException(ErrorCode.INVALID, "the server requires TLS; add --tls DIR");
         }
         if (reply.kind != ACK) {
-            throw strange("the server does not support structured replies");
+            throw protocolError("the server does not support structured replies");
         }
     }
 
@@ -152,7 +152,7 @@ final class NbdHandshake {
         text(data, export);
         number(data, contexts.size());
         contexts.forEach(context -> text(data, context));
-        ask(SET_META_CONTEXT, data.toByteArray());
+        sendOption(SET_META_CONTEXT, data.toByteArray());
         Map<String, Integer> ids = new HashMap<>();
         Reply reply = reply(SET_META_CONTEXT);
         while (reply.kind == META_CONTEXT) {
@@ -182,7 +182,7 @@ final class NbdHandshake {
         out.writeBytes(bytes);
     }
 
-    private void ask(int option, byte[] data) {
+    private void sendOption(int option, byte[] data) {
         wire.send(
                 ByteBuffer.allocate(16 + data.length)
                         .putLong(OPTION)
@@ -202,7 +202,7 @@ final class NbdHandshake {
         int kind = header.getInt();
         int length = header.getInt();
         if (magic != REPLY || option != asked || length < 0 || length > MAX_PAYLOAD) {
-            throw strange("the server's reply to option " + asked + " is malformed");
+            throw protocolError("the server's reply to option " + asked + " is malformed");
         }
         return new Reply(kind, ByteBuffer.wrap(wire.receive(length)));
     }
@@ -214,7 +214,7 @@ final class NbdHandshake {
      */
     Export go(String volume) {
         byte[] name = volume.getBytes(StandardCharsets.UTF_8);
-        ask(
+        sendOption(
                 GO,
                 ByteBuffer.allocate(4 + name.length + 4)
                         .putInt(name.length)
@@ -241,14 +241,14 @@ final class NbdHandshake {
                     ErrorCode.INVALID,
                     "the server requires TLS, which the kernel's NBD driver does not support");
         }
-        String said = StandardCharsets.UTF_8.decode(why).toString();
+        String reason = StandardCharsets.UTF_8.decode(why).toString();
         return new StorageException(
                 ErrorCode.UNAVAILABLE,
                 "the server refuses volume '%s': %s"
-                        .formatted(volume, said.isEmpty() ? "error " + (kind & 0xffff) : said));
+                        .formatted(volume, reason.isEmpty() ? "error " + (kind & 0xffff) : reason));
     }
 
-    private static StorageException strange(String what) {
+    private static StorageException protocolError(String what) {
         return new StorageException(ErrorCode.UNAVAILABLE, what);
     }
 }

@@ -62,7 +62,7 @@ final class Netlink implements AutoCloseable {
     }
 
     /** Sends a request and waits for its acknowledgement, which the kernel always sends. */
-    Outcome ask(int family, int command, Attributes attributes) {
+    Outcome request(int family, int command, Attributes attributes) {
         int asked = ++sequence;
         byte[] request = new NetlinkMessage.Generic(asked, family, command, attributes).request();
         int sent = Libc.send(socket, request, 0);
@@ -76,7 +76,7 @@ final class Netlink implements AutoCloseable {
                     case NetlinkMessage.Generic generic when generic.sequence() == asked ->
                             answers.add(generic);
                     case NetlinkMessage.Generic _, NetlinkMessage.Lost _ -> {}
-                    case NetlinkMessage.Ended(int ended, int error) -> {
+                    case NetlinkMessage.Ack(int ended, int error) -> {
                         if (ended == asked) {
                             return new Outcome(error, answers);
                         }

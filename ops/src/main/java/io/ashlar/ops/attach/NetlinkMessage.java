@@ -26,7 +26,7 @@ sealed interface NetlinkMessage {
      * @param sequence the request's sequence number
      * @param error 0, or a negative error number
      */
-    record Ended(int sequence, int error) implements NetlinkMessage {}
+    record Ack(int sequence, int error) implements NetlinkMessage {}
 
     /** Stands for notifications that were dropped because the receive buffer was full. */
     record Lost() implements NetlinkMessage {}
@@ -81,7 +81,7 @@ sealed interface NetlinkMessage {
             ByteBuffer content = in.slice(start + HEADER_BYTES, body).order(in.order());
             messages.add(
                     type == ERROR
-                            ? new Ended(sequence, content.getInt())
+                            ? new Ack(sequence, content.getInt())
                             : generic(sequence, type, content));
             in.position(Math.min(in.limit(), start + ((length + 3) & ~3)));
         }

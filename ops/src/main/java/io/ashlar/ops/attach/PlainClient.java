@@ -33,27 +33,27 @@ public final class PlainClient implements AutoCloseable {
      */
     public static PlainClient attach(HostPort server, String volume) {
         TcpSocket socket = ServerLink.open(server, volume).socket();
-        socket.patience(ServerLink.TAKEOVER);
+        socket.setTimeout(ServerLink.TAKEOVER_TIMEOUT);
         return new PlainClient(socket);
     }
 
     /** Reads at an offset in bytes. */
     public byte[] read(long offset, int length) {
-        ask(READ, offset, length, new byte[0]);
+        execute(READ, offset, length, new byte[0]);
         return socket.receive(length);
     }
 
     /** Writes at an offset in bytes. */
     public void write(long offset, byte[] data) {
-        ask(WRITE, offset, data.length, data);
+        execute(WRITE, offset, data.length, data);
     }
 
     /** Makes all completed writes durable. */
     public void flush() {
-        ask(FLUSH, 0, 0, new byte[0]);
+        execute(FLUSH, 0, 0, new byte[0]);
     }
 
-    private void ask(short type, long offset, int length, byte[] data) {
+    private void execute(short type, long offset, int length, byte[] data) {
         socket.send(
                 ByteBuffer.allocate(REQUEST_BYTES + data.length)
                         .putInt(REQUEST)

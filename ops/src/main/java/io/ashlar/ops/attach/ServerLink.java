@@ -11,10 +11,10 @@ import java.util.List;
 final class ServerLink implements AutoCloseable {
 
     /** The timeout for connecting and for the greeting, which a live server sends at once. */
-    static final Duration GREETING = Duration.ofSeconds(2);
+    static final Duration GREETING_TIMEOUT = Duration.ofSeconds(2);
 
     /** The timeout for opening a volume, which may have to wait for a takeover. */
-    static final Duration TAKEOVER = Duration.ofSeconds(20);
+    static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(20);
 
     private final HostPort server;
     private final TcpSocket socket;
@@ -33,13 +33,13 @@ final class ServerLink implements AutoCloseable {
      */
     static ServerLink open(HostPort server, String volume) {
         try {
-            TcpSocket socket = TcpSocket.connect(server.resolve(), GREETING);
+            TcpSocket socket = TcpSocket.connect(server.resolve(), GREETING_TIMEOUT);
             try {
                 NbdHandshake handshake = new NbdHandshake(socket);
                 handshake.begin();
-                socket.patience(TAKEOVER);
+                socket.setTimeout(TAKEOVER_TIMEOUT);
                 NbdHandshake.Export export = handshake.go(volume);
-                socket.patience(Duration.ZERO);
+                socket.setTimeout(Duration.ZERO);
                 return new ServerLink(server, socket, export);
             } catch (StorageException e) {
                 socket.close();
@@ -90,7 +90,7 @@ final class ServerLink implements AutoCloseable {
      * Whether the driver has taken the socket. If so, closing it here keeps the connection open.
      */
     boolean taken() {
-        return socket.hasLimit();
+        return socket.hasSendTimeout();
     }
 
     @Override

@@ -86,7 +86,7 @@ final class SocketWire implements Wire, AutoCloseable {
     }
 
     /** Sets the timeout of each read; zero means no timeout. */
-    void patience(Duration limit) {
+    void setTimeout(Duration limit) {
         try {
             socket.setSoTimeout((int) limit.toMillis());
         } catch (IOException e) {

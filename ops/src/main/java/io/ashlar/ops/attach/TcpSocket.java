@@ -37,7 +37,7 @@ final class TcpSocket implements Wire, AutoCloseable {
     private static final int EINPROGRESS = -115;
 
     private final int descriptor;
-    private Duration patience = Duration.ZERO;
+    private Duration timeout = Duration.ZERO;
 
     private TcpSocket(int descriptor) {
         this.descriptor = descriptor;
@@ -48,8 +48,8 @@ final class TcpSocket implements Wire, AutoCloseable {
         if (address.isUnresolved()) {
             throw new StorageException(ErrorCode.UNAVAILABLE, "cannot resolve the host name");
         }
-        boolean four = address.getAddress() instanceof Inet4Address;
-        int descriptor = Libc.socket(four ? AF_INET : AF_INET6, SOCK_STREAM_CLOEXEC, 0);
+        boolean ipv4 = address.getAddress() instanceof Inet4Address;
+        int descriptor = Libc.socket(ipv4 ? AF_INET : AF_INET6, SOCK_STREAM_CLOEXEC, 0);
         TcpSocket socket = new TcpSocket(descriptor);
         try {
             socket.check(descriptor);
@@ -58,8 +58,8 @@ final class TcpSocket implements Wire, AutoCloseable {
             socket.set(IPPROTO_TCP, TCP_KEEPIDLE, 5);
             socket.set(IPPROTO_TCP, TCP_KEEPINTVL, 1);
             socket.set(IPPROTO_TCP, TCP_KEEPCNT, 5);
-            socket.patience(limit);
-            socket.check(Libc.connect(descriptor, encoded(address, four)));
+            socket.setTimeout(limit);
+            socket.check(Libc.connect(descriptor, encoded(address, ipv4)));
             return socket;
         } catch (StorageException e) {
             socket.close();
@@ -68,19 +68,19 @@ final class TcpSocket implements Wire, AutoCloseable {
     }
 
     /** Encodes a struct sockaddr_in or sockaddr_in6. */
-    private static byte[] encoded(InetSocketAddress address, boolean four) {
-        ByteBuffer out = ByteBuffer.allocate(four ? TIMEVAL_BYTES : SOCKADDR_IN6_BYTES);
-        out.order(ByteOrder.nativeOrder()).putShort((short) (four ? AF_INET : AF_INET6));
+    private static byte[] encoded(InetSocketAddress address, boolean ipv4) {
+        ByteBuffer out = ByteBuffer.allocate(ipv4 ? TIMEVAL_BYTES : SOCKADDR_IN6_BYTES);
+        out.order(ByteOrder.nativeOrder()).putShort((short) (ipv4 ? AF_INET : AF_INET6));
         out.order(ByteOrder.BIG_ENDIAN).putShort((short) address.getPort());
-        if (!four) {
+        if (!ipv4) {
             out.putInt(0); // sin6_flowinfo
         }
         return out.put(address.getAddress().getAddress()).array();
     }
 
     /** Sets the timeout of each send and receive; zero means no timeout. */
-    void patience(Duration limit) {
-        patience = limit;
+    void setTimeout(Duration limit) {
+        timeout = limit;
         byte[] time =
                 ByteBuffer.allocate(TIMEVAL_BYTES)
                         .order(ByteOrder.nativeOrder())
@@ -95,7 +95,7 @@ final class TcpSocket implements Wire, AutoCloseable {
      * Whether the socket has a send timeout. The NBD driver sets one on a socket that it takes,
      * which is the only way to find out whether it took it.
      */
-    boolean hasLimit() {
+    boolean hasSendTimeout() {
         byte[] time = new byte[TIMEVAL_BYTES];
         check(Libc.option(descriptor, SOL_SOCKET, SO_SNDTIMEO, time));
         ByteBuffer read = ByteBuffer.wrap(time).order(ByteOrder.nativeOrder());
@@ -134,7 +134,7 @@ final class TcpSocket implements Wire, AutoCloseable {
     private int check(int result) {
         if (result == EAGAIN || result == EINPROGRESS) {
             throw new StorageException(
-                    ErrorCode.UNAVAILABLE, "no answer within " + patience.toSeconds() + " s");
+                    ErrorCode.UNAVAILABLE, "no answer within " + timeout.toSeconds() + " s");
         }
         if (result < 0) {
             throw new StorageException(ErrorCode.UNAVAILABLE, Libc.error(result));

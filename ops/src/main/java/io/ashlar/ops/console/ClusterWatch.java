@@ -34,10 +34,10 @@ public final class ClusterWatch {
     private static final int SHOWN_EVENTS = 50;
 
     /** The number of volumes whose details are cached. A page shows only one or two. */
-    private static final int MOST_DETAILS = 64;
+    private static final int MAX_DETAILS = 64;
 
     /** The result of one refresh, with its serialized forms. */
-    private record Picture(
+    private record View(
             State state,
             Content shown,
             Answer.Volumes volumes,
@@ -49,11 +49,12 @@ public final class ClusterWatch {
 
     private final MetadataClient metadata;
     private final Supplier<List<PeerState>> peers;
-    private final Latest<Picture> latest = new Latest<>(this::ask, System::nanoTime);
-    private final SequencedMap<String, Latest<Optional<Content>>> details = new LinkedHashMap<>();
+    private final CachedQuery<View> latest = new CachedQuery<>(this::ask, System::nanoTime);
+    private final SequencedMap<String, CachedQuery<Optional<Content>>> details =
+            new LinkedHashMap<>();
 
     /** Written by only one refresh at a time. */
-    private volatile Picture last;
+    private volatile View last;
 
     /**
      * Creates the watch without sending a query.
@@ -66,7 +67,7 @@ public final class ClusterWatch {
         this.peers = peers;
         State nothing = new State(0, Optional.empty(), Optional.empty());
         Answer.Volumes none = new Answer.Volumes(List.of());
-        this.last = new Picture(nothing, shown(nothing), none, listed(none), Optional.empty());
+        this.last = new View(nothing, shown(nothing), none, listed(none), Optional.empty());
     }
 
     private static Content shown(State state) {
@@ -87,9 +88,9 @@ public final class ClusterWatch {
         return latest.get().listed;
     }
 
-    private Picture ask() {
+    private View ask() {
         try {
-            last = picture(Overview.ask(metadata, peers));
+            last = view(Overview.ask(metadata, peers));
         } catch (StorageException e) {
             State before = last.state;
             State now =
@@ -97,7 +98,7 @@ public final class ClusterWatch {
                             before.atMillis(),
                             Optional.of(String.valueOf(e.getMessage())),
                             before.cluster());
-            last = new Picture(now, shown(now), last.volumes, last.listed, last.tables);
+            last = new View(now, shown(now), last.volumes, last.listed, last.tables);
         }
         return last;
     }
@@ -106,7 +107,7 @@ public final class ClusterWatch {
         return EventsReport.of(news.subList(Math.max(0, news.size() - SHOWN_EVENTS), news.size()));
     }
 
-    private Picture picture(Overview overview) {
+    private View view(Overview overview) {
         State state =
                 new State(
                         System.currentTimeMillis(),
@@ -119,7 +120,7 @@ public final class ClusterWatch {
                                                 overview.troubles(), overview.unexplained()),
                                         events(overview.cluster().history().news()),
                                         TopReport.of(overview.servers().reports().values()))));
-        return new Picture(
+        return new View(
                 state,
                 shown(state),
                 overview.volumes(),
@@ -137,12 +138,12 @@ public final class ClusterWatch {
         return detail(name).get();
     }
 
-    private synchronized Latest<Optional<Content>> detail(String name) {
-        Latest<Optional<Content>> known =
+    private synchronized CachedQuery<Optional<Content>> detail(String name) {
+        CachedQuery<Optional<Content>> known =
                 Optional.ofNullable(details.remove(name))
-                        .orElseGet(() -> new Latest<>(() -> askFor(name), System::nanoTime));
+                        .orElseGet(() -> new CachedQuery<>(() -> askFor(name), System::nanoTime));
         details.put(name, known); // most recently used last
-        if (details.size() > MOST_DETAILS) {
+        if (details.size() > MAX_DETAILS) {
             details.pollFirstEntry();
         }
         return known;

@@ -39,7 +39,7 @@ public final class Console implements AutoCloseable {
                     "icon.svg", "image/svg+xml");
 
     /** Headers of every response. Only the page's own scripts may run, whatever a name contains. */
-    private static final Map<String, String> EVERYWHERE =
+    private static final Map<String, String> COMMON_HEADERS =
             Map.of(
                     "Content-Security-Policy",
                     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
@@ -111,7 +111,7 @@ public final class Console implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            EVERYWHERE.forEach(exchange.getResponseHeaders()::set);
+            COMMON_HEADERS.forEach(exchange.getResponseHeaders()::set);
             if (!hosts.admits(first(exchange, "Host"))) {
                 refuse(exchange, 421, "use the address on which the console listens");
             } else if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {

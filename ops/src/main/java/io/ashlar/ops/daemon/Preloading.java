@@ -14,7 +14,7 @@ public final class Preloading {
     /** The system property in which the launcher names the daemon. */
     private static final String ROLE = "ashlar.daemon";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
     private Preloading() {}
 
@@ -30,12 +30,12 @@ public final class Preloading {
     public static void begin(String role) {
         switch (role) {
             case "metadata" -> {
-                Thread loading = beside(Preloading::peer);
+                Thread loading = inBackground(Preloading::peer);
                 // A peer that exits at once would leave a partly unpacked RocksDB library in the
                 // temporary directory.
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> await(loading)));
             }
-            case "server" -> beside(Preloading::server);
+            case "server" -> inBackground(Preloading::server);
             default -> {}
         }
     }
@@ -48,7 +48,7 @@ public final class Preloading {
         ILoggerFactory _ = LoggerFactory.getILoggerFactory();
     }
 
-    private static Thread beside(Runnable loading) {
+    private static Thread inBackground(Runnable loading) {
         return Thread.ofPlatform()
                 .daemon()
                 .name("preloading")
@@ -73,7 +73,7 @@ public final class Preloading {
 
     private static void await(Thread loading) {
         try {
-            loading.join(PATIENCE.toMillis());
+            loading.join(EXIT_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 public final class ClusterCheck {
 
     /** Warn when less than one tenth of a device is free. */
-    private static final int LEAST_FREE_PART = 10;
+    private static final int LOW_SPACE_DIVISOR = 10;
 
     private final Answer.Servers cluster;
     private final List<Warning> found = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class ClusterCheck {
         for (ServerReport report : cluster.reports().values()) {
             for (ServerReport.DeviceSpace space : report.devices()) {
                 if (space.device().equals(device.id())
-                        && space.freeBytes() < device.capacityBytes() / LEAST_FREE_PART) {
+                        && space.freeBytes() < device.capacityBytes() / LOW_SPACE_DIVISOR) {
                     found.add(
                             new Warning(
                                     "disk",

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class MachineCheck {
 
     /** A server opens a file per log segment, and a socket per client and remote server. */
-    private static final long LEAST_FILES = 4096;
+    private static final long MIN_OPEN_FILES = 4096;
 
     private static final Pattern FILES = Pattern.compile("Max open files\\s+(\\d+)");
     private static final Pattern DAEMON =
@@ -57,7 +57,7 @@ public final class MachineCheck {
                     : FILES.matcher(Files.readString(process.resolve("limits")))
                             .results()
                             .map(found -> Long.parseLong(found.group(1)))
-                            .filter(most -> most < LEAST_FILES)
+                            .filter(most -> most < MIN_OPEN_FILES)
                             .findFirst()
                             .map(most -> fewFiles(daemon.get(), process, most));
         } catch (IOException e) {

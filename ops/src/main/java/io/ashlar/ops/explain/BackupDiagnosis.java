@@ -9,7 +9,7 @@ import java.util.Optional;
 final class BackupDiagnosis {
     private static final String RETRIED =
             "A failed backup is retried within a quarter of its period.";
-    private static final String LOOK =
+    private static final String REMEDY =
             "See 'ashlar backup schedules'; after fixing the cause, 'ashlar backup run VOLUME'"
                     + " retries at once.";
 
@@ -54,7 +54,7 @@ final class BackupDiagnosis {
     }
 
     private static Finding finding(String what, Problem cause) {
-        return new Finding(Urgency.NOTICE, what, cause.message(), RETRIED, LOOK);
+        return new Finding(Urgency.NOTICE, what, cause.message(), RETRIED, REMEDY);
     }
 
     private static List<Problem> ofKind(List<Problem> problems, String kind) {

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 public final class ClusterDiagnosis {
 
     private final ClusterTables cluster;
-    private final Map<Cause, Felt> causes = new LinkedHashMap<>();
+    private final Map<Cause, Impact> causes = new LinkedHashMap<>();
 
     private ClusterDiagnosis(ClusterTables cluster) {
         this.cluster = cluster;
@@ -34,20 +34,20 @@ public final class ClusterDiagnosis {
      */
     public static List<Explanation> of(ClusterTables cluster, List<VolumeView> volumes) {
         ClusterDiagnosis diagnosis = new ClusterDiagnosis(cluster);
-        volumes.forEach(diagnosis::look);
+        volumes.forEach(diagnosis::examine);
         List<Explanation> all = new ArrayList<>();
         cluster.servers().keySet().forEach(server -> diagnosis.explain(server).ifPresent(all::add));
         Optional.ofNullable(diagnosis.causes.get(new Cause.NoPlace()))
-                .ifPresent(felt ->
+                .ifPresent(impact ->
                         all.add(
                                 Explanation.of(
                                         "cluster",
-                                        List.of(felt.finding("mirrors cannot be placed")),
+                                        List.of(impact.finding("mirrors cannot be placed")),
                                         "")));
-        diagnosis.causes.forEach((cause, felt) -> {
+        diagnosis.causes.forEach((cause, impact) -> {
             if (cause instanceof Cause.Locked(MasterId master)) {
                 String headline = "no server has master key '" + master.name() + "'";
-                all.add(Explanation.of("cluster", List.of(felt.finding(headline)), ""));
+                all.add(Explanation.of("cluster", List.of(impact.finding(headline)), ""));
             }
         });
         BackupDiagnosis.of(cluster.problems()).ifPresent(all::add);
@@ -55,20 +55,22 @@ public final class ClusterDiagnosis {
         return List.copyOf(all);
     }
 
-    private void look(VolumeView view) {
+    private void examine(VolumeView view) {
         VolumeDiagnosis.causes(view, cluster)
                 .forEach((cause, finding) ->
-                        causes.computeIfAbsent(cause, _ -> new Felt())
+                        causes.computeIfAbsent(cause, _ -> new Impact())
                                 .add(view.volume().name(), finding));
     }
 
     private Optional<Explanation> explain(ServerId server) {
         List<Finding> findings = new ArrayList<>();
-        causes.forEach((cause, felt) ->
+        causes.forEach((cause, impact) ->
                 headline(cause, server)
-                        .map(felt::finding)
+                        .map(impact::finding)
                         .map(finding ->
-                                cause instanceof Cause.Behind ? copied(finding, felt) : finding)
+                                cause instanceof Cause.Behind
+                                        ? withTotalProgress(finding, impact)
+                                        : finding)
                         .ifPresent(findings::add));
         ServerDiagnosis.own(server, cluster, causes.keySet()).forEach(findings::add);
         return findings.isEmpty()
@@ -77,8 +79,8 @@ public final class ClusterDiagnosis {
     }
 
     /** Reports the combined progress if several volumes are resyncing. */
-    private Finding copied(Finding finding, Felt felt) {
-        Set<String> volumes = felt.names();
+    private Finding withTotalProgress(Finding finding, Impact impact) {
+        Set<String> volumes = impact.names();
         return volumes.size() == 1
                 ? finding
                 : new Finding(
@@ -86,7 +88,7 @@ public final class ClusterDiagnosis {
                         finding.what(),
                         finding.why(),
                         "Its mirrors are resyncing from the in-sync mirrors."
-                                + Progress.of(cluster.reports(), volumes).words(),
+                                + Progress.of(cluster.reports(), volumes).sentence(),
                         finding.todo(),
                         finding.sinceMillis());
     }
@@ -112,7 +114,7 @@ public final class ClusterDiagnosis {
     }
 
     /** The volumes that one cause affects, with one example finding per urgency. */
-    private static final class Felt {
+    private static final class Impact {
         private final Map<Urgency, List<String>> volumes = new TreeMap<>();
         private final Map<Urgency, Finding> examples = new TreeMap<>();
 
@@ -126,12 +128,12 @@ public final class ClusterDiagnosis {
         }
 
         Finding finding(String headline) {
-            List<String> felt = new ArrayList<>();
-            volumes.forEach((urgency, names) -> felt.add(felt(urgency, names)));
+            List<String> phrases = new ArrayList<>();
+            volumes.forEach((urgency, names) -> phrases.add(phrase(urgency, names)));
             Finding worst = examples.values().iterator().next();
             return new Finding(
                     worst.urgency(),
-                    headline + ": " + String.join("; ", felt),
+                    headline + ": " + String.join("; ", phrases),
                     worst.why(),
                     examples.values().stream()
                             .map(Finding::doing)
@@ -141,7 +143,7 @@ public final class ClusterDiagnosis {
                     worst.sinceMillis());
         }
 
-        private static String felt(Urgency urgency, List<String> names) {
+        private static String phrase(Urgency urgency, List<String> names) {
             String all = Count.names(names, "volume");
             boolean one = names.size() == 1;
             return switch (urgency) {

@@ -79,7 +79,7 @@ public record ClusterTables(
                 .isPresent();
     }
 
-    boolean well(DeviceId device) {
+    boolean online(DeviceId device) {
         return Optional.ofNullable(devices.get(device))
                 .filter(row -> row.state() == DeviceState.ONLINE)
                 .isPresent();
@@ -105,7 +105,7 @@ public record ClusterTables(
     /** Whether writes to a device fail for lack of space, or soon will. */
     boolean full(DeviceId device) {
         OptionalLong free = free(device);
-        return well(device) && free.isPresent() && free.getAsLong() < FULL_BYTES;
+        return online(device) && free.isPresent() && free.getAsLong() < FULL_BYTES;
     }
 
     /** Whether the device's server has another online device at the same path. */
@@ -114,12 +114,12 @@ public record ClusterTables(
                 .flatMap(old ->
                         devicesOf(old.server()).stream()
                                 .filter(other -> other.path().equals(old.path())))
-                .anyMatch(other -> !other.id().equals(device) && well(other.id()));
+                .anyMatch(other -> !other.id().equals(device) && online(other.id()));
     }
 
     /** Whether a mirror at this location can be read and written now. */
     boolean reachable(LocationRow location) {
-        return alive(location.server()) && well(location.device());
+        return alive(location.server()) && online(location.device());
     }
 
     boolean draining(ServerId server) {

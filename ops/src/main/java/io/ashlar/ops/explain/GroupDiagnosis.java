@@ -13,7 +13,7 @@ import java.util.Set;
 public final class GroupDiagnosis {
 
     /** The roles that count towards the quorum. A peer that has not answered yet is assumed to. */
-    private static final Set<PeerState.Role> DOING =
+    private static final Set<PeerState.Role> PARTICIPATING =
             EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
     private GroupDiagnosis() {}
@@ -22,20 +22,20 @@ public final class GroupDiagnosis {
      * Explains a group that has a leader; empty if all its peers participate.
      *
      * @param members its peers, as {@code id@host:port}
-     * @param said the states of the peers; some may be missing
+     * @param states the states of the peers; some may be missing
      */
-    static Optional<Explanation> of(List<String> members, List<PeerState> said) {
-        Map<String, PeerState> away = new LinkedHashMap<>();
+    static Optional<Explanation> of(List<String> members, List<PeerState> states) {
+        Map<String, PeerState> down = new LinkedHashMap<>();
         for (String member : members) {
             String[] name = member.split("@", 2);
-            said.stream()
+            states.stream()
                     .filter(peer -> peer.address().toString().equals(name[name.length - 1]))
-                    .filter(peer -> !counts(peer))
-                    .forEach(peer -> away.put(name[0], peer));
+                    .filter(peer -> !participates(peer))
+                    .forEach(peer -> down.put(name[0], peer));
         }
-        int spare = members.size() - away.size() - (members.size() / 2 + 1);
+        int spare = members.size() - down.size() - (members.size() / 2 + 1);
         List<Finding> findings = new ArrayList<>();
-        away.forEach((name, peer) ->
+        down.forEach((name, peer) ->
                 findings.add(
                         new Finding(
                                 spare <= 0 ? Urgency.AT_RISK : Urgency.DEGRADED,
@@ -64,7 +64,7 @@ public final class GroupDiagnosis {
     }
 
     /** Explains a group that does not answer. */
-    public static Explanation silent(List<PeerState> said, String failure) {
+    public static Explanation silent(List<PeerState> states, String failure) {
         return Explanation.of(
                 "metadata group",
                 List.of(
@@ -73,7 +73,7 @@ public final class GroupDiagnosis {
                                 "metadata changes and failovers are not possible",
                                 failure,
                                 "Volumes with healthy mirrors keep serving I/O.",
-                                said.stream().anyMatch(peer -> !counts(peer))
+                                states.stream().anyMatch(peer -> !participates(peer))
                                         ? "Start the metadata peers that are down: the group needs"
                                                 + " a majority. If a majority is permanently lost,"
                                                 + " use 'ashlar metadata override'."
@@ -91,7 +91,7 @@ public final class GroupDiagnosis {
         };
     }
 
-    private static boolean counts(PeerState peer) {
-        return DOING.contains(peer.role());
+    private static boolean participates(PeerState peer) {
+        return PARTICIPATING.contains(peer.role());
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class GroupWatch {
 
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final MetadataGroup group;
     private Optional<PeerSurvey> survey = Optional.empty();
@@ -28,7 +28,7 @@ public final class GroupWatch {
 
     /** The last known state of each peer; empty until the first poll ends. */
     public List<PeerState> peers() {
-        boolean late = System.nanoTime() - began > PATIENCE_NANOS;
+        boolean late = System.nanoTime() - began > POLL_NANOS;
         survey.filter(s -> late || s.over().isDone()).ifPresent(s -> last = s.peers());
         if (survey.isEmpty() || late) {
             survey = Optional.of(group.survey());

@@ -30,10 +30,10 @@ public record Overview(
         long unexplained) {
 
     /** The number of recent events that are searched for start times. */
-    private static final int REMEMBERED = 1000;
+    private static final int RECENT_EVENTS = 1000;
 
     /** The maximum number of volumes examined. Each costs a query, and a few show the causes. */
-    private static final int LOOKED_INTO = 20;
+    private static final int MAX_EXAMINED = 20;
 
     /**
      * Queries the metadata group and diagnoses the cluster, with a bounded number of queries.
@@ -46,9 +46,9 @@ public record Overview(
         Answer.Servers servers = ask(metadata, new Query.ListServers(true), Answer.Servers.class);
         Answer.Volumes volumes =
                 new VolumePages(query -> ask(metadata, query, Answer.Volumes.class)).all(true);
-        List<VolumeRow> unwell = unwell(volumes);
+        List<VolumeRow> degraded = degraded(volumes);
         List<VolumeView> views = new ArrayList<>();
-        for (VolumeRow row : unwell.subList(0, Math.min(LOOKED_INTO, unwell.size()))) {
+        for (VolumeRow row : degraded.subList(0, Math.min(MAX_EXAMINED, degraded.size()))) {
             // Skip a volume that was deleted in the meantime.
             if (metadata.ask(new Query.ReadVolume(row.id())) instanceof Answer.Volume(var view)) {
                 views.add(view);
@@ -65,33 +65,34 @@ public record Overview(
                 servers,
                 volumes,
                 List.copyOf(troubles),
-                Math.max(0, unwell.size() - LOOKED_INTO));
+                Math.max(0, degraded.size() - MAX_EXAMINED));
     }
 
     /** Reads the recent events; empty if the group runs a version that records none. */
     public static History history(MetadataClient metadata) {
-        return metadata.ask(new Query.ReadNews(-REMEMBERED, REMEMBERED)) instanceof Answer.News news
+        return metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
+                        instanceof Answer.News news
                 ? new History(news.rows())
                 : History.NONE;
     }
 
     /** The degraded volumes, fewest reachable mirrors first; all if the group reports no health. */
-    private static List<VolumeRow> unwell(Answer.Volumes volumes) {
+    private static List<VolumeRow> degraded(Answer.Volumes volumes) {
         if (volumes.health().isEmpty()) {
             return volumes.volumes();
         }
-        record Unwell(VolumeRow volume, int reachable) {}
-        List<Unwell> unwell = new ArrayList<>();
+        record Degraded(VolumeRow volume, int reachable) {}
+        List<Degraded> degraded = new ArrayList<>();
         for (int i = 0; i < volumes.volumes().size(); i++) {
             VolumeRow volume = volumes.volumes().get(i);
             VolumeHealth health = volumes.health().get(i);
             if (health.reachable() < volume.policy().mirrors()) {
-                unwell.add(new Unwell(volume, health.reachable()));
+                degraded.add(new Degraded(volume, health.reachable()));
             }
         }
-        return unwell.stream()
-                .sorted(Comparator.comparingInt(Unwell::reachable))
-                .map(Unwell::volume)
+        return degraded.stream()
+                .sorted(Comparator.comparingInt(Degraded::reachable))
+                .map(Degraded::volume)
                 .toList();
     }
 

@@ -31,7 +31,7 @@ record Progress(long leftBytes, long copiedBytes) {
     }
 
     /** A sentence with the remaining bytes and time, after a space; empty if nothing remains. */
-    String words() {
+    String sentence() {
         if (leftBytes == 0) {
             return "";
         }

@@ -13,7 +13,7 @@ import java.util.Set;
 /** Diagnoses a server and its devices, and predicts the effect of its failure on volumes. */
 public final class ServerDiagnosis {
 
-    private static final Set<String> SAID_OF_SERVERS = Set.of(Problem.UNREACHABLE, Problem.STUCK);
+    private static final Set<String> SERVER_PROBLEMS = Set.of(Problem.UNREACHABLE, Problem.STUCK);
 
     private final ServerId server;
     private final ClusterTables cluster;
@@ -34,14 +34,14 @@ public final class ServerDiagnosis {
     }
 
     /** The findings for a server, except for causes that were already reported through volumes. */
-    static List<Finding> own(ServerId server, ClusterTables cluster, Set<Cause> felt) {
+    static List<Finding> own(ServerId server, ClusterTables cluster, Set<Cause> reported) {
         ServerDiagnosis diagnosis = new ServerDiagnosis(server, cluster);
         List<Finding> findings = new ArrayList<>();
-        if (!felt.contains(new Cause.ServerGone(server))) {
+        if (!reported.contains(new Cause.ServerGone(server))) {
             diagnosis.session().ifPresent(findings::add);
         }
         for (DeviceRow device : diagnosis.failed()) {
-            if (!felt.contains(new Cause.DeviceFailed(server, device.id()))) {
+            if (!reported.contains(new Cause.DeviceFailed(server, device.id()))) {
                 findings.add(
                         diagnosis
                                 .failed(device)
@@ -57,8 +57,8 @@ public final class ServerDiagnosis {
         }
         cluster.problems().stream()
                 .filter(problem -> problem.subject().equals(server.name()))
-                .filter(problem -> SAID_OF_SERVERS.contains(problem.kind()))
-                .forEach(problem -> findings.add(told(problem)));
+                .filter(problem -> SERVER_PROBLEMS.contains(problem.kind()))
+                .forEach(problem -> findings.add(fromProblem(problem)));
         return findings;
     }
 
@@ -73,7 +73,7 @@ public final class ServerDiagnosis {
     }
 
     /** Converts a problem, whose message already contains the cause and the remedy. */
-    private static Finding told(Problem problem) {
+    private static Finding fromProblem(Problem problem) {
         return new Finding(
                 problem.kind().equals(Problem.UNREACHABLE) ? Urgency.DEGRADED : Urgency.NOTICE,
                 problem.message(),
@@ -137,7 +137,7 @@ public final class ServerDiagnosis {
 
     private List<DeviceRow> failed() {
         return cluster.devicesOf(server).stream()
-                .filter(device -> !cluster.well(device.id()))
+                .filter(device -> !cluster.online(device.id()))
                 .toList();
     }
 
@@ -170,19 +170,19 @@ public final class ServerDiagnosis {
         }
         ClusterTables without = cluster.without(server);
         List<String> stopping = new ArrayList<>();
-        long touched = 0;
+        long affected = 0;
         for (VolumeView volume : volumes) {
             if (volume.locations().values().stream().anyMatch(at -> at.server().equals(server))) {
-                touched++;
+                affected++;
                 if (VolumeDiagnosis.of(volume, without).urgency() == Urgency.STOPPED) {
                     stopping.add(volume.volume().name());
                 }
             }
         }
-        if (touched == 0) {
+        if (affected == 0) {
             return "It holds no mirrors and can be stopped safely.";
         }
-        String start = "If it failed now, " + Count.of(touched, "volume") + " would lose a mirror";
+        String start = "If it failed now, " + Count.of(affected, "volume") + " would lose a mirror";
         return stopping.isEmpty()
                 ? start + " but stay available."
                 : start

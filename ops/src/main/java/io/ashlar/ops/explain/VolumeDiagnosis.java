@@ -36,7 +36,7 @@ public final class VolumeDiagnosis {
     /** Explains a volume's problems and the effect of one more failure. */
     public static Explanation of(VolumeView view, ClusterTables cluster) {
         VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
-        diagnosis.look();
+        diagnosis.examine();
         return Explanation.of(
                 "volume " + view.volume().name(), diagnosis.findings(), diagnosis.outlook());
     }
@@ -44,7 +44,7 @@ public final class VolumeDiagnosis {
     /** The findings for a volume, by cause. */
     static Map<Cause, Finding> causes(VolumeView view, ClusterTables cluster) {
         VolumeDiagnosis diagnosis = new VolumeDiagnosis(view, cluster);
-        diagnosis.look();
+        diagnosis.examine();
         Map<Cause, Finding> findings = new LinkedHashMap<>();
         diagnosis.causes.forEach(
                 (cause, extents) -> findings.put(cause, diagnosis.dated(cause, extents)));
@@ -62,16 +62,16 @@ public final class VolumeDiagnosis {
         }
     }
 
-    private void look() {
+    private void examine() {
         view.volume()
                 .policy()
                 .key()
                 .filter(cluster::locked)
-                .ifPresent(key -> note(new Cause.Locked(key.master()), Urgency.STOPPED));
-        view.extents().forEach(this::look);
+                .ifPresent(key -> addCause(new Cause.Locked(key.master()), Urgency.STOPPED));
+        view.extents().forEach(this::examine);
     }
 
-    private void look(ExtentRow extent) {
+    private void examine(ExtentRow extent) {
         int wanted = view.volume().policy().mirrors();
         int usable = (int) extent.current().stream().filter(this::reachable).count();
         fewest = Math.min(fewest, usable);
@@ -81,7 +81,7 @@ public final class VolumeDiagnosis {
             boolean awaited = usable > 0 || extent.inSync().contains(mirror);
             cause(extent, mirror)
                     .ifPresent(cause ->
-                            note(
+                            addCause(
                                     cause,
                                     awaited || cause instanceof Cause.Behind
                                             ? urgency
@@ -90,11 +90,13 @@ public final class VolumeDiagnosis {
         for (MirrorId mirror : extent.mirrors()) {
             LocationRow location = location(mirror);
             if (cluster.alive(location.server()) && cluster.full(location.device())) {
-                note(new Cause.DeviceFull(location.server(), location.device()), Urgency.AT_RISK);
+                addCause(
+                        new Cause.DeviceFull(location.server(), location.device()),
+                        Urgency.AT_RISK);
             }
         }
         if (extent.mirrors().size() - extent.retiring().size() < wanted) {
-            note(new Cause.NoPlace(), urgency);
+            addCause(new Cause.NoPlace(), urgency);
         }
     }
 
@@ -108,7 +110,7 @@ public final class VolumeDiagnosis {
         return usable == 1 ? Urgency.AT_RISK : Urgency.DEGRADED;
     }
 
-    private void note(Cause cause, Urgency urgency) {
+    private void addCause(Cause cause, Urgency urgency) {
         causes.computeIfAbsent(cause, _ -> new Extents()).add(urgency);
     }
 
@@ -120,7 +122,7 @@ public final class VolumeDiagnosis {
         if (!cluster.alive(location.server())) {
             return Optional.of(new Cause.ServerGone(location.server()));
         }
-        if (!cluster.well(location.device())) {
+        if (!cluster.online(location.device())) {
             return Optional.of(new Cause.DeviceFailed(location.server(), location.device()));
         }
         if (extent.retiring().contains(mirror)) {
@@ -239,14 +241,14 @@ public final class VolumeDiagnosis {
                                     + " sends no heartbeats: its process, machine or network is"
                                     + " down or frozen",
                             stopped ? waits() : replaced(server),
-                            startAgain(server, stopped));
+                            restartAdvice(server, stopped));
             case Cause.DeviceFailed(ServerId server, var device) ->
                     new Finding(
                             extents.worst,
                             missing(server, stopped) + where,
                             "the device " + cluster.path(device) + " of " + server + " has failed",
                             stopped ? waits() : replaced(server),
-                            mend(server, cluster.isReplaced(device))
+                            deviceRemedy(server, cluster.isReplaced(device))
                                     + (stopped ? " " + lastResort() : ""));
             case Cause.DeviceFull(ServerId server, var device) ->
                     ServerDiagnosis.full(server, cluster.path(device));
@@ -298,7 +300,7 @@ public final class VolumeDiagnosis {
         };
     }
 
-    private String startAgain(ServerId server, boolean stopped) {
+    private String restartAdvice(ServerId server, boolean stopped) {
         if (stopped) {
             return "Restart " + server + ". " + lastResort();
         }
@@ -307,7 +309,7 @@ public final class VolumeDiagnosis {
                 : "Restart " + server + ". Only the blocks that changed are resynced.";
     }
 
-    private static String mend(ServerId server, boolean replaced) {
+    private static String deviceRemedy(ServerId server, boolean replaced) {
         return replaced
                 ? "The disk has already been replaced. To rebuild its mirrors sooner, lower 'ashlar"
                         + " settings --repair-after'."
@@ -368,7 +370,7 @@ public final class VolumeDiagnosis {
     }
 
     private String left() {
-        return Progress.of(cluster.reports(), Set.of(view.volume().name())).words();
+        return Progress.of(cluster.reports(), Set.of(view.volume().name())).sentence();
     }
 
     private String copying(ServerId target) {

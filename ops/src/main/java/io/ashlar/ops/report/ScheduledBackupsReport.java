@@ -136,7 +136,8 @@ public record ScheduledBackupsReport(
                                 new Warning(
                                         Problem.NO_RUNNER,
                                         "",
-                                        "no runner is alive, so no backup is made: start 'ashlar runner'"))
+                                        "no runner is alive, so no backup is made: start 'ashlar"
+                                                + " runner'"))
                         : List.of());
     }
 

@@ -18,7 +18,7 @@ public record SnapshotDiffReport(
         implements Report {
 
     /** The number of ranges in the text output. The JSON output has all of them. */
-    private static final int MOST_SHOWN = 20;
+    private static final int MAX_SHOWN = 20;
 
     /**
      * A changed range.
@@ -31,13 +31,13 @@ public record SnapshotDiffReport(
     public String text() {
         TextTable table = new TextTable("OFFSET", "LENGTH", "NOW");
         runs.stream()
-                .limit(MOST_SHOWN)
+                .limit(MAX_SHOWN)
                 .forEach(run ->
                         table.row(
                                 run.offset, new ByteSize(run.length), run.zero ? "zero" : "data"));
         String more =
-                runs.size() > MOST_SHOWN
-                        ? "\n%d more: add --output json".formatted(runs.size() - MOST_SHOWN)
+                runs.size() > MAX_SHOWN
+                        ? "\n%d more: add --output json".formatted(runs.size() - MAX_SHOWN)
                         : "";
         return "%s of %s changed%s"
                 .formatted(

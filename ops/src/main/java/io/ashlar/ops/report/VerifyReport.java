@@ -23,17 +23,17 @@ public record VerifyReport(DeviceInspection device, List<String> damagedCopies, 
 
     /** Whether all blocks and file copies are intact, and no synced record is missing. */
     public boolean whole() {
-        return damagedCopies.isEmpty() && badBlocks.isEmpty() && !cut();
+        return damagedCopies.isEmpty() && badBlocks.isEmpty() && !truncated();
     }
 
-    private boolean cut() {
+    private boolean truncated() {
         return device.nextRecord() <= device.syncedThrough();
     }
 
     @Override
     public String text() {
         StringBuilder text = new StringBuilder(device.text()).append("\n\n");
-        if (cut()) {
+        if (truncated()) {
             text.append(
                     "records up to %d were synced, but the log is intact only up to %d\n"
                             .formatted(device.syncedThrough(), device.nextRecord() - 1));

@@ -145,22 +145,22 @@ public final class Agreement {
     }
 
     private void compare(VolumeRow volume, ExtentRow extent, MirrorId id, Found there) {
-        MirrorWords words = there.mirror();
-        if (words.extent() != extent.id().value()) {
+        MirrorWords description = there.mirror();
+        if (description.extent() != extent.id().value()) {
             add(
                     volume.name(),
                     "mirror %s on %s belongs to extent %d, not to extent %s"
-                            .formatted(id, there, words.extent(), extent.id()));
-        } else if (words.accepted() > volume.lease().epoch()) {
+                            .formatted(id, there, description.extent(), extent.id()));
+        } else if (description.accepted() > volume.lease().epoch()) {
             add(
                     volume.name(),
                     "mirror %s on %s accepted epoch %d, but the tables end at epoch %d: the tables are older than the mirror"
-                            .formatted(id, there, words.accepted(), volume.lease().epoch()));
-        } else if (words.stale() > 0 && extent.inSync().contains(id)) {
+                            .formatted(id, there, description.accepted(), volume.lease().epoch()));
+        } else if (description.stale() > 0 && extent.inSync().contains(id)) {
             add(
                     volume.name(),
                     "mirror %s on %s is recorded as in sync but lacks %d blocks"
-                            .formatted(id, there, words.stale()));
+                            .formatted(id, there, description.stale()));
         }
     }
 
@@ -177,15 +177,15 @@ public final class Agreement {
         Optional<Found> furthest =
                 here.stream().max(Comparator.comparing(found -> found.mirror().last()));
         for (Found found : here) {
-            MirrorWords words = found.mirror();
+            MirrorWords description = found.mirror();
             Position last = furthest.orElseThrow().mirror().last();
-            if (extent.inSync().contains(new MirrorId(words.id()))
-                    && !endsAt(words.last(), last, extent)) {
+            if (extent.inSync().contains(new MirrorId(description.id()))
+                    && !endsAt(description.last(), last, extent)) {
                 add(
-                        words.volumeName(),
+                        description.volumeName(),
                         "mirror %d on %s is recorded as in sync but ends before mirror %d on %s: this can happen after a power cut; otherwise the tables are out of date"
                                 .formatted(
-                                        words.id(),
+                                        description.id(),
                                         found,
                                         furthest.get().mirror().id(),
                                         furthest.get()));
@@ -201,15 +201,15 @@ public final class Agreement {
 
     /** Reports a mirror that is not in the tables. */
     private void unknown(Found found) {
-        MirrorWords words = found.mirror();
+        MirrorWords description = found.mirror();
         add(
-                words.volumeName(),
+                description.volumeName(),
                 "mirror %d of volume %d is on %s but not in the tables: %s"
                         .formatted(
-                                words.id(),
-                                words.volume(),
+                                description.id(),
+                                description.volume(),
                                 found,
-                                tables.cluster().knownMirrors().has(words.id())
+                                tables.cluster().knownMirrors().has(description.id())
                                         ? "its server deletes it when it starts"
                                         : "it is newer than the tables, and stays where it is"));
     }

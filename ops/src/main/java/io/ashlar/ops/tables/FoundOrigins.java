@@ -32,7 +32,7 @@ final class FoundOrigins {
         return volume.lineage().flatMap(lineage -> lineage.originOf(snapshot));
     }
 
-    private boolean comesBack(Origin origin) {
+    private boolean isRecovered(Origin origin) {
         return snapshots
                 .getOrDefault(origin.volume().value(), Set.of())
                 .contains(origin.snapshot().value());
@@ -40,7 +40,7 @@ final class FoundOrigins {
 
     /** The parent of a snapshot or of {@link #HEAD}, if it has one and that is recovered. */
     Optional<Origin> of(FoundVolume volume, long snapshot) {
-        return labelled(volume, snapshot).filter(this::comesBack);
+        return labelled(volume, snapshot).filter(this::isRecovered);
     }
 
     /** The number of volumes and snapshots whose parent is this snapshot. */
@@ -52,7 +52,7 @@ final class FoundOrigins {
     Optional<String> doubt(FoundVolume volume) {
         return inheriting(volume)
                 .flatMap(id ->
-                        labelled(volume, id).filter(origin -> !comesBack(origin)).stream()
+                        labelled(volume, id).filter(origin -> !isRecovered(origin)).stream()
                                 .map(origin ->
                                         "%s from snapshot %d of volume %d, which is not being recovered: inherited blocks would read as zeros"
                                                 .formatted(

@@ -37,21 +37,21 @@ record FoundVolume(
         List<String> flaws) {
 
     /** The assumed extent size of a volume with one extent, whose labels do not reveal it. */
-    private static final long USUAL_EXTENT = VolumePolicy.DEFAULT_EXTENT;
+    private static final long DEFAULT_EXTENT = VolumePolicy.DEFAULT_EXTENT;
 
     /** An extent, its mirrors ordered by id, and its reconstructed in-sync set. */
-    record FoundExtent(long id, List<Found> mirrors, Verdict verdict) {
+    record FoundExtent(long id, List<Found> mirrors, InSyncEstimate estimate) {
 
         /** An estimate of the configured number of mirrors. */
         int wanted() {
             return Math.min(
-                    VolumePolicy.MAX_MIRRORS, Math.max(mirrors.size(), verdict.before().size()));
+                    VolumePolicy.MAX_MIRRORS, Math.max(mirrors.size(), estimate.before().size()));
         }
 
         /** The snapshots that all in-sync mirrors have at the same position. */
         private Map<Long, Position> snapshots() {
             Map<Long, Position> common = new TreeMap<>();
-            List<MirrorWords> inSync = verdict.inSync();
+            List<MirrorWords> inSync = estimate.inSync();
             for (CutWords cut : inSync.getFirst().snapshots()) {
                 if (inSync.stream().allMatch(mirror -> mirror.snapshots().contains(cut))) {
                     common.put(cut.snapshot(), cut.at());
@@ -75,7 +75,7 @@ record FoundVolume(
         long longest =
                 mirrors.stream().mapToLong(m -> m.mirror().extentBytes()).max().orElseThrow();
         boolean one = bytes <= longest;
-        long extentBytes = one ? Math.max(longest, USUAL_EXTENT) : longest;
+        long extentBytes = one ? Math.max(longest, DEFAULT_EXTENT) : longest;
         Map<Integer, Map<Long, List<Found>>> places = new TreeMap<>();
         for (Found found : mirrors) {
             places.computeIfAbsent(found.mirror().index(), _ -> new TreeMap<>())
@@ -131,7 +131,7 @@ record FoundVolume(
                         .sorted(Comparator.comparingLong(found -> found.mirror().id()))
                         .toList();
         return new FoundExtent(
-                id, inOrder, Verdict.of(inOrder.stream().map(Found::mirror).toList()));
+                id, inOrder, InSyncEstimate.of(inOrder.stream().map(Found::mirror).toList()));
     }
 
     private static String disagree(int index, Collection<List<Found>> extents) {
@@ -148,7 +148,7 @@ record FoundVolume(
     List<String> doubts() {
         return extents.stream()
                 .flatMap(extent ->
-                        extent.verdict().doubts().stream()
+                        extent.estimate().doubts().stream()
                                 .map(doubt ->
                                         extents.size() == 1
                                                 ? doubt

@@ -55,7 +55,7 @@ public final class Rebuild {
 
     private final Inventory inventory;
     private final Answers answers;
-    private final Described described;
+    private final DescriptionAges ages;
     private final Map<Long, FoundVolume> volumes = new TreeMap<>();
     private final Map<Long, String> names = new HashMap<>();
     private final FoundOrigins origins = new FoundOrigins();
@@ -63,7 +63,7 @@ public final class Rebuild {
 
     private Rebuild(List<ServerWords> servers, Answers answers) {
         inventory = Inventory.of(servers);
-        described = Described.of(servers);
+        ages = DescriptionAges.of(servers);
         this.answers = answers;
     }
 
@@ -195,7 +195,7 @@ public final class Rebuild {
             if (answers.missing() == Missing.SOME) {
                 reasons.add(LATER_WRITES);
             }
-            reasons.addAll(described.doubts(volume));
+            reasons.addAll(ages.doubts(volume));
             origins.doubt(volume).ifPresent(reasons::add);
             if (volume.lineage().isEmpty()
                     && !answers.noClones()
@@ -286,14 +286,14 @@ public final class Rebuild {
         long mirror = 0;
         for (List<Found> all : inventory.volumes().values()) {
             for (Found found : all) {
-                MirrorWords words = found.mirror();
-                volume = Math.max(volume, words.volume());
-                extent = Math.max(extent, words.extent());
-                mirror = Math.max(mirror, words.id());
-                for (ServerWords.CutWords cut : words.snapshots()) {
+                MirrorWords description = found.mirror();
+                volume = Math.max(volume, description.volume());
+                extent = Math.max(extent, description.extent());
+                mirror = Math.max(mirror, description.id());
+                for (ServerWords.CutWords cut : description.snapshots()) {
                     volume = Math.max(volume, cut.snapshot());
                 }
-                for (long member : words.inSync()) {
+                for (long member : description.inSync()) {
                     mirror = Math.max(mirror, member);
                 }
             }
@@ -329,8 +329,8 @@ public final class Rebuild {
     private void add(
             VolumeId volume, int index, FoundExtent extent, long epoch, List<TableRow> rows) {
         ExtentId id = new ExtentId(extent.id());
-        Verdict verdict = extent.verdict();
-        List<MirrorId> inSync = ids(verdict.inSync().stream().map(MirrorWords::id).toList());
+        InSyncEstimate estimate = extent.estimate();
+        List<MirrorId> inSync = ids(estimate.inSync().stream().map(MirrorWords::id).toList());
         ExtentRow row =
                 new ExtentRow(
                         id,
@@ -338,26 +338,26 @@ public final class Rebuild {
                         index,
                         ids(extent.mirrors().stream().map(found -> found.mirror().id()).toList()),
                         inSync,
-                        verdict.setVersion(),
-                        verdict.history(),
+                        estimate.setVersion(),
+                        estimate.history(),
                         1, // devices do not record past losses, and fast paths rely on a zero
-                        verdict.unsure() ? 0 : 1, // 0 makes the clients' next flush fail (P5)
+                        estimate.unsure() ? 0 : 1, // 0 makes the clients' next flush fail (P5)
                         List.of(),
                         0,
                         List.of());
-        List<String> doubts = new ArrayList<>(verdict.doubts());
+        List<String> doubts = new ArrayList<>(estimate.doubts());
         if (answers.missing() != Missing.NONE) {
             doubts.add(LATER_WRITES);
         }
         if (!doubts.isEmpty()) {
             // Record it as an override, like any operator decision that may lose writes (P6).
-            List<MirrorId> abandoned = new ArrayList<>(ids(verdict.before()));
+            List<MirrorId> abandoned = new ArrayList<>(ids(estimate.before()));
             abandoned.removeAll(inSync);
             row =
                     row.withOverride(
                             new OverrideRecord(
                                     epoch,
-                                    verdict.setVersion(),
+                                    estimate.setVersion(),
                                     inSync,
                                     abandoned,
                                     answers.operator(),

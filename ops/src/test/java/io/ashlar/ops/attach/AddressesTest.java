@@ -14,9 +14,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the order in which a client tries the cluster's servers.
- */
+/** Tests the order in which a client tries the cluster's servers. */
 class AddressesTest {
 
     private static ServerRow server(int number, ServerState state) {
@@ -42,7 +40,7 @@ class AddressesTest {
                     server(3, ServerState.ALIVE));
 
     @Test
-    void areThoseOfLivingServersTheCoordinatorFirst() {
+    void listsLiveServersWithTheCoordinatorFirst() {
         assertEquals(
                 List.of(nbd(3), nbd(1)),
                 Addresses.of(Optional.of(new ServerId("server-3")), SERVERS));
@@ -52,7 +50,7 @@ class AddressesTest {
     }
 
     @Test
-    void areInTheOrderOfTheTableIfNobodyCoordinatesOrIsDead() {
+    void keepsTableOrderWithoutALiveCoordinator() {
         assertEquals(List.of(nbd(1), nbd(3)), Addresses.of(Optional.empty(), SERVERS));
         assertEquals(
                 List.of(nbd(1), nbd(3)),
@@ -60,7 +58,7 @@ class AddressesTest {
     }
 
     @Test
-    void needALivingServer() {
+    void failsWithoutALiveServer() {
         List<ServerRow> dead = List.of(server(2, ServerState.EXPIRED));
         StorageException refusal =
                 assertThrows(StorageException.class, () -> Addresses.of(Optional.empty(), dead));

@@ -9,9 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests requests to the kernel's driver against the attribute numbers of linux/nbd-netlink.h.
- */
+/** Tests requests to the kernel's driver against the attribute numbers of linux/nbd-netlink.h. */
 class DeviceRequestsTest {
 
     private static final int SIZE_BYTES = 2;
@@ -19,8 +17,9 @@ class DeviceRequestsTest {
     private static final int BACKEND_IDENTIFIER = 10;
 
     private static final NbdDevice DEVICE = new NbdDevice(3);
-    private static final Terms TERMS =
-            new Terms("ashlar:db", 4096, 1, Duration.ofSeconds(5), Duration.ofSeconds(300));
+    private static final DeviceSettings TERMS =
+            new DeviceSettings(
+                    "ashlar:db", 4096, 1, Duration.ofSeconds(5), Duration.ofSeconds(300));
 
     private static Attributes sent(Attributes request) {
         return Attributes.parse(ByteBuffer.wrap(request.bytes()).order(ByteOrder.nativeOrder()));
@@ -44,7 +43,7 @@ class DeviceRequestsTest {
     }
 
     @Test
-    void tellsASizeWithoutAConnection() {
+    void resizesWithoutAConnection() {
         Attributes sent = sent(DeviceRequests.resize(DEVICE, TERMS));
 
         assertEquals(Optional.of(4096), sent.number(SIZE_BYTES));
@@ -53,8 +52,8 @@ class DeviceRequestsTest {
     }
 
     @Test
-    void asksByAChangeOfNothing() {
-        Attributes sent = sent(DeviceRequests.nothing(DEVICE, "ashlar:db"));
+    void probesWithAnEmptyReconfiguration() {
+        Attributes sent = sent(DeviceRequests.probe(DEVICE, "ashlar:db"));
 
         assertEquals(Optional.empty(), sent.number(SIZE_BYTES));
         assertEquals(List.of(), sent.nested(SOCKETS).each());

@@ -24,9 +24,7 @@ class NbdHandshakeTest {
     private static final String EXPORT = REPLY + "00000003" + "0000000c";
     private static final String ACK = REPLY + "00000001" + "00000000";
 
-    /**
-     * A fake connection that replays a server's bytes and records the client's.
-     */
+    /** A fake connection that replays a server's bytes and records the client's. */
     private static final class Script implements Wire {
 
         private final ByteBuffer server;
@@ -65,7 +63,7 @@ class NbdHandshakeTest {
     }
 
     @Test
-    void asksForAVolumeAndWhichItIs() {
+    void requestsAVolumeAndItsId() {
         Script script =
                 new Script(
                         MAGIC + "0003",
@@ -95,23 +93,25 @@ class NbdHandshakeTest {
     }
 
     @Test
-    void goesOnOnlyAsTheSameVolume() {
+    void reconnectsOnlyToTheSameVolume() {
         HostPort server = new HostPort("a", 1);
         Export seven = new Export(100, 1, Optional.of(7L));
         Export unknown = new Export(100, 1, Optional.empty());
 
         assertEquals(
                 new Export(200, 3, Optional.of(7L)),
-                seven.goOnAs(new Export(200, 3, Optional.of(7L)), server, "db"));
-        assertEquals(seven, seven.goOnAs(unknown, server, "db"));
-        assertEquals(unknown, unknown.goOnAs(seven, server, "db"));
+                seven.afterReconnect(new Export(200, 3, Optional.of(7L)), server, "db"));
+        assertEquals(seven, seven.afterReconnect(unknown, server, "db"));
+        assertEquals(unknown, unknown.afterReconnect(seven, server, "db"));
         for (Export other :
                 List.of(
                         new Export(100, 1, Optional.of(8L)), // recreated
                         new Export(99, 1, Optional.of(7L)),
                         new Export(99, 1, Optional.empty()))) {
             StorageException refusal =
-                    assertThrows(StorageException.class, () -> seven.goOnAs(other, server, "db"));
+                    assertThrows(
+                            StorageException.class,
+                            () -> seven.afterReconnect(other, server, "db"));
             assertEquals(ErrorCode.CONFLICT, refusal.code());
         }
     }
@@ -137,7 +137,7 @@ class NbdHandshakeTest {
     }
 
     @Test
-    void takesNothingElseForAnNbdServer() {
+    void rejectsAServerThatDoesNotSpeakNbd() {
         refused("48545450".repeat(5));
         refused(MAGIC + "0000"); // oldstyle options
         refused(MAGIC + "0003", "00".repeat(20));

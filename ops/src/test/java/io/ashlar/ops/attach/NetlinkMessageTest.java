@@ -12,9 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the netlink wire format of Linux on little-endian machines.
- */
+/** Tests the netlink wire format of Linux on little-endian machines. */
 class NetlinkMessageTest {
 
     private static final HexFormat HEX = HexFormat.of();
@@ -54,7 +52,7 @@ class NetlinkMessageTest {
     }
 
     @Test
-    void readsAnAnswerAndItsEnd() {
+    void readsAReplyAndItsAcknowledgement() {
         List<NetlinkMessage> messages =
                 parse(
                         "340000001c0000000700000000000000" + "05010000",
@@ -68,7 +66,7 @@ class NetlinkMessageTest {
         assertEquals(7, answer.sequence());
         assertEquals(0x1c, answer.family());
         assertEquals(5, answer.command());
-        assertEquals(new NetlinkMessage.Ended(7, -22), messages.getLast());
+        assertEquals(new NetlinkMessage.Ack(7, -22), messages.getLast());
     }
 
     @Test
@@ -100,7 +98,7 @@ class NetlinkMessageTest {
     }
 
     @Test
-    void refusesLengthsThatCannotBe() {
+    void rejectsInvalidLengths() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> parse("ff0000001c0000000700000000000000" + "05010000"));

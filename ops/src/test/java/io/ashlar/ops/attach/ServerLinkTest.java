@@ -22,21 +22,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Tests connecting to servers over loopback sockets.
- */
+/** Tests connecting to servers over loopback sockets. */
 @Timeout(60)
 class ServerLinkTest {
 
-    private static final String GREETING = "4e42444d41474943" + "49484156454f5054" + "0003";
+    private static final String GREETING_TIMEOUT = "4e42444d41474943" + "49484156454f5054" + "0003";
     private static final String SERVES =
             ("0003e889045565a9" + "00000007" + "00000003" + "0000000c")
                     + ("0000" + "0000000000001000" + "016d")
                     + ("0003e889045565a9" + "00000007" + "00000001" + "00000000");
 
-    /**
-     * A server that accepts connections into its backlog and never sends a greeting.
-     */
+    /** A server that accepts connections into its backlog and never sends a greeting. */
     private static ServerSocket silent() throws IOException {
         return new ServerSocket(0, 4, InetAddress.getLoopbackAddress());
     }
@@ -45,15 +41,13 @@ class ServerLinkTest {
         return new HostPort(server.getInetAddress().getHostAddress(), server.getLocalPort());
     }
 
-    /**
-     * A server that serves any volume to one client, until the client disconnects.
-     */
+    /** A server that serves any volume to one client, until the client disconnects. */
     private static Thread serveOne(ServerSocket server) {
         return Thread.startVirtualThread(() -> {
             try (Socket client = server.accept()) {
                 DataOutputStream out = new DataOutputStream(client.getOutputStream());
                 DataInputStream in = new DataInputStream(client.getInputStream());
-                out.write(HexFormat.of().parseHex(GREETING));
+                out.write(HexFormat.of().parseHex(GREETING_TIMEOUT));
                 in.skipNBytes(4 + 8 + 4);
                 in.skipNBytes(in.readInt());
                 out.write(HexFormat.of().parseHex(SERVES));
@@ -65,7 +59,7 @@ class ServerLinkTest {
     }
 
     @Test
-    void givesASilentServerUpAndGoesToTheNext() throws Exception {
+    void skipsAServerThatDoesNotAnswer() throws Exception {
         try (ServerSocket silent = silent();
                 ServerSocket good = silent()) {
             Thread serving = serveOne(good);
@@ -78,13 +72,13 @@ class ServerLinkTest {
             }
 
             Duration took = Duration.ofNanos(System.nanoTime() - began);
-            assertTrue(took.compareTo(ServerLink.GREETING) >= 0, took::toString);
+            assertTrue(took.compareTo(ServerLink.GREETING_TIMEOUT) >= 0, took::toString);
             serving.join();
         }
     }
 
     @Test
-    void saysOfEveryServerWhatItDoes() throws Exception {
+    void reportsTheErrorOfEveryServer() throws Exception {
         HostPort closed;
         try (ServerSocket silent = silent()) {
             try (ServerSocket gone = silent()) {

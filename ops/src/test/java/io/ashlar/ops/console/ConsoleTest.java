@@ -23,18 +23,14 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests which HTTP requests the console serves and which it rejects.
- */
+/** Tests which HTTP requests the console serves and which it rejects. */
 class ConsoleTest {
 
     private final Group group = new Group();
     private final Console console =
             Console.start(new HostPort("127.0.0.1", 0), new ClusterWatch(group, List::of));
 
-    /**
-     * A single-peer metadata group that can be made to stop answering.
-     */
+    /** A single-peer metadata group that can be made to stop answering. */
     private static final class Group implements MetadataClient {
         private final Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
         private volatile boolean silent;
@@ -61,9 +57,7 @@ class ConsoleTest {
         console.close();
     }
 
-    /**
-     * Returns the raw response, including all headers.
-     */
+    /** Returns the raw response, including all headers. */
     private String request(String method, String path, String host) throws IOException {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), console.address().port())) {
@@ -95,7 +89,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aNameThatLeadsHereFromElsewhereIsRefused() throws IOException {
+    void rejectsAForeignHostName() throws IOException {
         String answer = request("GET", "/state.json", "rebound.example");
         assertTrue(answer.startsWith("HTTP/1.1 421"), answer);
         assertFalse(answer.contains("cluster\""), answer);
@@ -109,7 +103,7 @@ class ConsoleTest {
     }
 
     @Test
-    void whatIsNotThereIsNotFound() throws IOException {
+    void anUnknownPathIsNotFound() throws IOException {
         for (String path : List.of("/index.html", "/../console.js", "/volume/none", "/volume/%")) {
             String answer = get(path);
             assertTrue(answer.matches("(?s)HTTP/1.1 (404|400).*"), path + ": " + answer);
@@ -117,11 +111,12 @@ class ConsoleTest {
     }
 
     @Test
-    void aSilentGroupLeavesWhatWasKnown() throws IOException {
+    void keepsTheLastStateWhileTheGroupIsDown() throws IOException {
         assertTrue(get("/state.json").contains("\"failure\":null"));
         group.silent = true;
         String later = get("/state.json");
-        while (!later.contains("\"failure\":\"nobody leads\"")) { // the previous result is cached for 1 s
+        while (!later.contains(
+                "\"failure\":\"nobody leads\"")) { // the previous result is cached for 1 s
             later = get("/state.json");
         }
         assertTrue(later.contains("\"servers\":0"), later);

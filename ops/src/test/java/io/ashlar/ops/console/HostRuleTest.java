@@ -40,7 +40,7 @@ class HostRuleTest {
     }
 
     @Test
-    void whoNamesNoneIsNoBrowser() {
+    void rejectsARequestWithoutAValidHost() {
         HostRule rule = new HostRule(new HostPort("127.0.0.1", 10880));
         assertEquals(false, rule.admits(Optional.empty()));
     }

@@ -17,9 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests formatting and repair on image files, which the tools treat like disks.
- */
+/** Tests formatting and repair on image files, which the tools treat like disks. */
 class FileSystemsTest {
 
     private static final long SIZE = 32 << 20;

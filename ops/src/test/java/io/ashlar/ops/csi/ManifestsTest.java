@@ -13,9 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks the Kubernetes manifests in the order in which {@code kubectl apply} reads them.
- */
+/** Checks the Kubernetes manifests in the order in which {@code kubectl apply} reads them. */
 class ManifestsTest {
 
     private static final Pattern NEW_NAMESPACE =

@@ -16,14 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that the records are wire-compatible with the messages of the CSI specification.
- */
+/** Checks that the records are wire-compatible with the messages of the CSI specification. */
 class WireTest {
 
-    /**
-     * The output of {@code protoc --encode=csi.v1.CreateVolumeRequest}.
-     */
+    /** The output of {@code protoc --encode=csi.v1.CreateVolumeRequest}. */
     private static final String BYTES =
             "0a0570766332301203088008" + "1a0c1206" + "0a0465787434" + "1a020801";
 

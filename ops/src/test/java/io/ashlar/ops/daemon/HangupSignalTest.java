@@ -14,13 +14,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/**
- * Sends SIGHUP to the test process, which would terminate without the handler.
- */
+/** Sends SIGHUP to the test process, which would terminate without the handler. */
 class HangupSignalTest {
 
     @Test
-    void theSignalHasEachFileReadAgainWhateverIsWrongWithAnother() throws Exception {
+    void reloadsEachFileEvenIfAnotherIsInvalid() throws Exception {
         assumeFalse(isIgnored(), "started by nohup: the JVM leaves the signal ignored");
         CountDownLatch read = new CountDownLatch(2);
         Reloadable wrong =

@@ -11,14 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tests what a child process logs with the configuration that Logback discovers.
- */
+/** Tests what a child process logs with the configuration that Logback discovers. */
 class LogSetupTest {
 
-    /**
-     * Logs one line with each component's logger.
-     */
+    /** Logs one line with each component's logger. */
     static final class Speaker {
         private Speaker() {}
 
@@ -53,7 +49,7 @@ class LogSetupTest {
     }
 
     @Test
-    void aDaemonLogsItsOwnLinesAndTheTroubleOfRatis() throws Exception {
+    void aDaemonLogsItsOwnLinesAndRatisWarnings() throws Exception {
         List<String> lines = logged("-Dashlar.log=INFO", "-Dashlar.log.ratis=WARN");
         String time = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z ";
         assertEquals(2, lines.size(), lines::toString);

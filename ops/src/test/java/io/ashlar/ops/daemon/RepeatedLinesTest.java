@@ -61,7 +61,7 @@ class RepeatedLinesTest {
     }
 
     @Test
-    void whatHappensToEachVolumeAndDebugLinesAllPass() {
+    void perVolumeInfoLinesAndDebugLinesAllPass() {
         for (int i = 0; i < 100; i++) {
             assertTrue(log(OURS, Level.INFO, "volume v" + i + ": serving", null));
             assertTrue(log(OURS, Level.DEBUG, "again", null));

@@ -30,7 +30,7 @@ class CertificateCheckTest {
             """;
 
     @Test
-    void aCertificateIsNamedAMonthBeforeItsEnd(@TempDir Path tls) throws Exception {
+    void warnsAMonthBeforeACertificateExpires(@TempDir Path tls) throws Exception {
         Files.writeString(tls.resolve("cert.pem"), CERTIFICATE);
         assertEquals(List.of(), CertificateCheck.of(tls, END.minus(Duration.ofDays(31))));
         String soon = message(CertificateCheck.of(tls, END.minus(Duration.ofDays(29))));
@@ -40,7 +40,7 @@ class CertificateCheckTest {
     }
 
     @Test
-    void whatIsNoCertificateIsNamed(@TempDir Path tls) throws Exception {
+    void warnsOfAnInvalidCertificate(@TempDir Path tls) throws Exception {
         Files.writeString(tls.resolve("ca.pem"), "-----BEGIN CERTIFICATE-----\nno\n");
         String found = message(CertificateCheck.of(tls, END));
         assertTrue(found.contains("ca.pem cannot be read"), found);

@@ -59,7 +59,7 @@ class ClusterCheckTest {
     }
 
     @Test
-    void aWellClusterIsPassed() {
+    void aHealthyClusterPasses() {
         server(1, "1", 50 * GIB);
         server(2, "1", 10 * GIB);
         assertEquals(List.of(), found(0));

@@ -28,9 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the diagnoses of volumes and servers against the tables of a real catalog.
- */
+/** Tests the diagnoses of volumes and servers against the tables of a real catalog. */
 class ExplanationTest {
 
     private static final long GIB = 1L << 30;
@@ -107,7 +105,7 @@ class ExplanationTest {
     }
 
     @Test
-    void ofAHealthyVolumeSaysWhatItCanLose() {
+    void statesTheFaultToleranceOfAHealthyVolume() {
         assertEquals(Urgency.HEALTHY, volume().urgency());
         assertEquals(List.of(), volume().findings());
         assertEquals("The volume tolerates the failure of 1 more server.", volume().outlook());
@@ -125,7 +123,7 @@ class ExplanationTest {
     }
 
     @Test
-    void aMirrorThatCatchesUpNamesWhoCopies() {
+    void namesTheServerThatResyncsAMirror() {
         leaveTheSecondBehind();
         Finding finding = volume().findings().getFirst();
         assertEquals(
@@ -134,7 +132,7 @@ class ExplanationTest {
     }
 
     @Test
-    void aMirrorThatIsMadeAnewIsNotCalledImpossible() {
+    void reportsAReplacementMirrorInProgress() {
         ServerId gone = holderOf(1);
         expire(gone);
         ExtentRow extent = view().extents().getFirst();
@@ -160,7 +158,7 @@ class ExplanationTest {
     @Test
     void aVolumeWhoseKeyNoServerHasIsNamedWithItsMasterKey() {
         MasterId master = new MasterId("2026", "0123456789abcdef");
-        hear(Set.of(master));
+        reportKeys(Set.of(master));
         WrappedKey key = new WrappedKey(new UUID(8, 8), master, "c2VhbGVk");
         catalog.submit(
                 new Command.CreateVolume(
@@ -171,7 +169,7 @@ class ExplanationTest {
                         new VolumePolicy(2, 1).withKey(Optional.of(key))));
         VolumeView secret = ((Answer.Volume) catalog.ask(new Query.ShowVolume("secret"))).view();
         assertEquals(Urgency.HEALTHY, VolumeDiagnosis.of(secret, cluster()).urgency());
-        hear(Set.of());
+        reportKeys(Set.of());
         Explanation locked = VolumeDiagnosis.of(secret, cluster());
         assertEquals(Urgency.STOPPED, locked.urgency());
         assertTrue(locked.findings().getFirst().why().contains("'2026'"), locked::toString);
@@ -183,10 +181,8 @@ class ExplanationTest {
         assertEquals(Urgency.HEALTHY, volume().urgency());
     }
 
-    /**
-     * Sends a heartbeat from each server that reports these master keys.
-     */
-    private void hear(Set<MasterId> keys) {
+    /** Sends a heartbeat from each server that reports these master keys. */
+    private void reportKeys(Set<MasterId> keys) {
         ServerReport report =
                 ServerReport.NONE.withAbilities(ServerReport.ABILITIES).withMasterKeys(keys);
         for (int i = 1; i <= 3; i++) {
@@ -226,7 +222,7 @@ class ExplanationTest {
     }
 
     @Test
-    void serversThatLeftTogetherAreOneThingToMend() {
+    void serversThatFailedTogetherAreOneFinding() {
         expire(holderOf(0));
         expire(holderOf(1));
         Finding finding = volume().findings().getFirst();
@@ -238,7 +234,7 @@ class ExplanationTest {
 
     /** All mirrors are in sync, and clients get ENOSPC. */
     @Test
-    void aFullDeviceIsToldOfThoughItsVolumesAreHealthy() {
+    void reportsAFullDeviceWithHealthyVolumes() {
         ServerId server = holderOf(0);
         int number = Integer.parseInt(server.name().substring("server-".length()));
         ServerReport.DeviceSpace space =
@@ -255,9 +251,7 @@ class ExplanationTest {
         assertEquals(Urgency.AT_RISK, volume().urgency());
     }
 
-    /**
-     * The replacement is a new device at the same path.
-     */
+    /** The replacement is a new device at the same path. */
     @Test
     void aDiskThatWasReplacedIsNotToBeReplacedAgain() {
         ServerId server = holderOf(1);
@@ -289,7 +283,7 @@ class ExplanationTest {
     }
 
     @Test
-    void aClusterNamesAServerOnceWithAllThatFeelIt() {
+    void reportsAServerOnceWithAllAffectedVolumes() {
         catalog.submit(
                 new Command.CreateVolume(
                         new UUID(6, 6), "log", 64 << 20, 0, new VolumePolicy(3, 1)));

@@ -18,9 +18,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/**
- * Compares tables with devices that are newer, lack data, or hold extra mirrors.
- */
+/** Compares tables with devices that are newer, lack data, or hold extra mirrors. */
 class AgreementTest {
 
     private static final UUID CLUSTER = new UUID(1, 1);
@@ -60,9 +58,7 @@ class AgreementTest {
         return servers;
     }
 
-    /**
-     * The tables rebuilt from two devices with one mirror each.
-     */
+    /** The tables rebuilt from two devices with one mirror each. */
     private static MemoryTables tables() {
         Rebuild.Answers answers =
                 new Rebuild.Answers(Set.of(), false, Set.of(), Missing.NONE, false, "op", 5);
@@ -100,7 +96,7 @@ class AgreementTest {
     }
 
     @Test
-    void aDeviceThatHasGoneOnIsNamed() {
+    void reportsADeviceThatIsNewerThanTheTables() {
         finds("older than", List.of(List.of(mirror(1, 30, 0)), List.of(mirror(2, 3, 0))));
     }
 

@@ -9,18 +9,16 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A simplified model of the protocol for one extent: writes, mirrors that leave and resync, and takeovers that are interrupted at any step. It tracks the acknowledged writes and each mirror's stored state.
+ * A simplified model of the protocol for one extent: writes, mirrors that leave and resync, and
+ * takeovers that are interrupted at any step. It tracks the acknowledged writes and each mirror's
+ * stored state.
  */
 final class ModelExtent {
 
-    /**
-     * A change, identified by its position.
-     */
+    /** A change, identified by its position. */
     record Change(Position at) {}
 
-    /**
-     * A mirror. Its changes have consecutive sequence numbers from 1.
-     */
+    /** A mirror. Its changes have consecutive sequence numbers from 1. */
     static final class Copy {
         final long id;
         final List<Change> changes = new ArrayList<>();
@@ -67,9 +65,7 @@ final class ModelExtent {
     private long epoch;
     private boolean active;
 
-    /**
-     * The changes that every in-sync mirror has, and that a client may have read.
-     */
+    /** The changes that every in-sync mirror has, and that a client may have read. */
     List<Change> acknowledged = List.of();
 
     ModelExtent(long seed, int mirrors) {
@@ -108,9 +104,7 @@ final class ModelExtent {
         return of.stream().max((a, b) -> a.last().compareTo(b.last())).orElseThrow();
     }
 
-    /**
-     * Replaces a lost or retired mirror with a new one.
-     */
+    /** Replaces a lost or retired mirror with a new one. */
     private void add() {
         if (copies.size() < 5) {
             copies.add(new Copy(1 + copies.stream().mapToLong(copy -> copy.id).max().orElse(0)));

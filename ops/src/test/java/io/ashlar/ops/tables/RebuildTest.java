@@ -34,9 +34,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests rebuilding the tables from device descriptions, and the questions for the operator.
- */
+/** Tests rebuilding the tables from device descriptions, and the questions for the operator. */
 class RebuildTest {
 
     private static final UUID CLUSTER = new UUID(1, 1);
@@ -52,9 +50,7 @@ class RebuildTest {
 
     private static final Rebuild.Answers NONE = answers(Set.of(), Set.of());
 
-    /**
-     * Adds a volume of two extents with a mirror on each device, with ids derived from its own.
-     */
+    /** Adds a volume of two extents with a mirror on each device, with ids derived from its own. */
     private void volume(long id, String name, List<CutWords> cuts) {
         for (int index = 0; index < 2; index++) {
             long extent = 10 * id + index;
@@ -87,9 +83,7 @@ class RebuildTest {
         return servers(0);
     }
 
-    /**
-     * The descriptions, with the last one made this many hours after the others.
-     */
+    /** The descriptions, with the last one made this many hours after the others. */
     private List<ServerWords> servers(int hours) {
         List<ServerWords> servers = new ArrayList<>();
         for (int n = 0; n < 3; n++) {
@@ -124,7 +118,7 @@ class RebuildTest {
     }
 
     @Test
-    void volumesMirrorsAndSnapshotsComeBack() {
+    void recoversVolumesMirrorsAndSnapshots() {
         volume(5, "db", List.of(new CutWords(6, new Position(2, 4))));
         volume(4, "www", List.of());
         MemoryTables tables = tables(Rebuild.of(servers(), NONE));
@@ -158,7 +152,8 @@ class RebuildTest {
     }
 
     /**
-     * If it were recovered as unencrypted, reads would return ciphertext and writes store plaintext.
+     * If it were recovered as unencrypted, reads would return ciphertext and writes store
+     * plaintext.
      */
     @Test
     void anEncryptedVolumeStaysEncrypted() {
@@ -203,7 +198,7 @@ class RebuildTest {
     }
 
     @Test
-    void anOlderVolumeOfTheSameNameComesBackUnderAnother() {
+    void recoversAnOlderVolumeOfTheSameNameUnderANewName() {
         volume(5, "db", List.of());
         volume(4, "db", List.of());
         assertTrue(Rebuild.of(servers(), NONE).open());
@@ -213,7 +208,7 @@ class RebuildTest {
     }
 
     @Test
-    void whatMayBeACloneIsAskedFor() {
+    void aPossibleCloneNeedsADecision() {
         volume(4, "www", List.of(new CutWords(5, new Position(2, 4))));
         volume(6, "db", List.of());
         Rebuild.Result result = Rebuild.of(servers(), NONE);
@@ -260,7 +255,7 @@ class RebuildTest {
     }
 
     @Test
-    void aCloneAndItsSnapshotsComeBackWithTheirOrigin() {
+    void recoversACloneAndItsSnapshotsWithTheirOrigin() {
         Optional<Origin> origin = aClone(5);
 
         MemoryTables tables = tables(Rebuild.of(servers(), NONE));
@@ -320,7 +315,7 @@ class RebuildTest {
     }
 
     @Test
-    void aServerThatWasDescribedLongBeforeTheOthersMayHaveGoneOn() {
+    void anOldDescriptionMayLackLaterWrites() {
         volume(5, "db", List.of());
         assertFalse(Rebuild.of(servers(23), NONE).open());
         String reasons = Rebuild.of(servers(50), NONE).questions().getFirst().reasons().toString();
@@ -376,7 +371,7 @@ class RebuildTest {
     }
 
     @Test
-    void withoutAWordOnMissingDevicesNothingIsCertain() {
+    void needsADecisionAboutMissingDevices() {
         volume(5, "db", List.of());
         Rebuild.Answers unsure =
                 new Rebuild.Answers(Set.of(), false, Set.of(), Missing.UNKNOWN, false, "op", 5);
@@ -416,7 +411,7 @@ class RebuildTest {
     }
 
     @Test
-    void whatIsOfAnotherClusterOrThereTwiceIsNamed() {
+    void rejectsForeignAndDuplicateDescriptions() {
         volume(5, "db", List.of());
         List<ServerWords> servers = new ArrayList<>(servers());
         DeviceWords own = servers.getFirst().devices().getFirst();

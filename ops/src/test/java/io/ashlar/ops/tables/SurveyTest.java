@@ -20,9 +20,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests description files, which operators copy between machines and may reformat.
- */
+/** Tests description files, which operators copy between machines and may reformat. */
 class SurveyTest {
 
     private static final ServerWords WORDS =
@@ -39,7 +37,7 @@ class SurveyTest {
     @TempDir Path directory;
 
     @Test
-    void whatWasFormattedAnewMeansTheSame() throws IOException {
+    void acceptsAReformattedFile() throws IOException {
         Path file = directory.resolve("a.json");
         Survey.write(file, WORDS);
         assertEquals(WORDS, Survey.read(file));
@@ -100,7 +98,7 @@ class SurveyTest {
     }
 
     @Test
-    void whatWasChangedIsRefused() throws IOException {
+    void rejectsAChangedFile() throws IOException {
         Path file = directory.resolve("a.json");
         Survey.write(file, WORDS);
         Files.writeString(file, Files.readString(file).replace("77000", "78000"));

@@ -81,7 +81,7 @@ class TableTextTest {
     }
 
     @Test
-    void everyRowComesBack() {
+    void everyRowSurvivesARoundTrip() {
         assertTrue(rows.size() > 50, "too few rows to say anything: " + rows.size());
         assertEquals(rows, read());
     }
@@ -117,7 +117,7 @@ class TableTextTest {
     }
 
     @Test
-    void whatIsNoTextOfTablesIsRefused() throws IOException {
+    void rejectsAFileThatIsNotAnExport() throws IOException {
         Files.writeString(file, "{\"volumes\":[]}\n", UTF_8);
         StorageException e = assertThrows(StorageException.class, this::read);
         assertTrue(String.valueOf(e.getMessage()).contains("holds no tables"), e.toString());

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ToolTest {
 
-    /**
-     * A child process that is terminated while its tool is running.
-     */
+    /** A child process that is terminated while its tool is running. */
     static final class Caller {
 
         private Caller() {}

@@ -13,11 +13,11 @@ import java.util.Map;
  *
  * @param daysBefore by server name, how many days its description predates the newest
  */
-record Described(Map<String, Long> daysBefore) {
+record DescriptionAges(Map<String, Long> daysBefore) {
 
-    static Described of(List<ServerWords> servers) {
+    static DescriptionAges of(List<ServerWords> servers) {
         long last = servers.stream().mapToLong(ServerWords::atMillis).max().orElse(0);
-        return new Described(
+        return new DescriptionAges(
                 servers.stream()
                         .filter(server -> days(last - server.atMillis()) > 0)
                         .collect(

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * @param doubts the reasons why {@code inSync} may lack acknowledged writes; empty if there are
  *     none
  */
-record Verdict(
+record InSyncEstimate(
         List<MirrorWords> inSync,
         long setVersion,
         List<EpochStart> history,
@@ -38,7 +38,7 @@ record Verdict(
         List<String> doubts) {
 
     /** Evaluates the mirrors found for an extent, of which there must be at least one. */
-    static Verdict of(List<MirrorWords> mirrors) {
+    static InSyncEstimate of(List<MirrorWords> mirrors) {
         MirrorWords witness =
                 mirrors.stream()
                         .max(Comparator.comparingLong(MirrorWords::activated))
@@ -60,7 +60,7 @@ record Verdict(
         List<MirrorWords> best = whole.isEmpty() ? leastStale(able) : furthest(whole);
         long accepted = mirrors.stream().mapToLong(MirrorWords::accepted).max().orElse(0);
         List<MirrorWords> inSync = split ? best.subList(0, 1) : best;
-        return new Verdict(
+        return new InSyncEstimate(
                 inSync,
                 1 + mirrors.stream().mapToLong(MirrorWords::setVersion).max().orElse(0),
                 doubts.isEmpty() && accepted == epoch

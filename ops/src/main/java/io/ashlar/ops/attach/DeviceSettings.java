@@ -13,4 +13,5 @@ import java.time.Duration;
  *     connection counts as dead; whole seconds, at least one
  * @param deadLimit how long requests wait while there is no connection before they fail
  */
-record Terms(String identity, long bytes, int flags, Duration requestLimit, Duration deadLimit) {}
+record DeviceSettings(
+        String identity, long bytes, int flags, Duration requestLimit, Duration deadLimit) {}

@@ -10,11 +10,11 @@ import java.util.function.Supplier;
  * Caches the result of a query for one second. The query runs on demand, and concurrent callers
  * share one execution. Thread-safe.
  */
-final class Latest<T> {
+final class CachedQuery<T> {
 
     static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Supplier<T> question;
+    private final Supplier<T> query;
     private final LongSupplier clock;
     private Optional<CompletableFuture<T>> answer = Optional.empty();
     private long askedAt;
@@ -22,11 +22,11 @@ final class Latest<T> {
     /**
      * Creates an empty cache.
      *
-     * @param question the query, which may block
+     * @param query the query, which may block
      * @param clock a monotonic clock in nanoseconds
      */
-    Latest(Supplier<T> question, LongSupplier clock) {
-        this.question = question;
+    CachedQuery(Supplier<T> query, LongSupplier clock) {
+        this.query = query;
         this.clock = clock;
     }
 
@@ -39,9 +39,7 @@ final class Latest<T> {
         long now = clock.getAsLong();
         if (answer.filter(a -> !a.isDone() || now - askedAt < FRESH_NANOS).isEmpty()) {
             askedAt = now;
-            answer =
-                    Optional.of(
-                            CompletableFuture.supplyAsync(question, Thread::startVirtualThread));
+            answer = Optional.of(CompletableFuture.supplyAsync(query, Thread::startVirtualThread));
         }
         return answer.orElseThrow();
     }

@@ -10,36 +10,36 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class LatestTest {
+class CachedQueryTest {
 
     private final AtomicLong clock = new AtomicLong();
     private final AtomicInteger asked = new AtomicInteger();
 
     @Test
     void asksAgainOnlyWhenTheAnswerIsOld() {
-        Latest<Integer> latest = new Latest<>(asked::incrementAndGet, clock::get);
+        CachedQuery<Integer> latest = new CachedQuery<>(asked::incrementAndGet, clock::get);
         assertEquals(1, latest.get());
-        clock.addAndGet(Latest.FRESH_NANOS - 1);
+        clock.addAndGet(CachedQuery.FRESH_NANOS - 1);
         assertEquals(1, latest.get());
         clock.addAndGet(1);
         assertEquals(2, latest.get());
     }
 
     @Test
-    void manyWhoWaitShareAQuestionHoweverLongItTakes() {
+    void concurrentCallersShareOneSlowQuery() {
         CountDownLatch answer = new CountDownLatch(1);
-        Latest<Integer> latest =
-                new Latest<>(
+        CachedQuery<Integer> latest =
+                new CachedQuery<>(
                         () -> {
                             awaitUninterruptibly(answer);
                             return asked.incrementAndGet();
                         },
-                        () -> clock.getAndAdd(Latest.FRESH_NANOS));
+                        () -> clock.getAndAdd(CachedQuery.FRESH_NANOS));
         List<CompletableFuture<Integer>> waiting = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             waiting.add(CompletableFuture.supplyAsync(latest::get, Thread::startVirtualThread));
         }
-        while (clock.get() < 50 * Latest.FRESH_NANOS) { // each has read the clock once
+        while (clock.get() < 50 * CachedQuery.FRESH_NANOS) { // each has read the clock once
             Thread.onSpinWait();
         }
         answer.countDown();

@@ -19,7 +19,7 @@ import java.util.List;
  * connections are alive and the driver has had time to resend the requests of the dead ones,
  * because a resize waits for all requests in flight and blocks new ones.
  */
-final class LinkKeeper {
+final class ReconnectPolicy {
 
     /** What to do next. */
     sealed interface Step {}
@@ -37,7 +37,7 @@ final class LinkKeeper {
     static final Duration IDLE = Duration.ofSeconds(1);
 
     /** The pause after an unsuccessful round. */
-    static final Duration REST = Duration.ofMillis(250);
+    static final Duration ROUND_PAUSE = Duration.ofMillis(250);
 
     /** Rounds with the short pause before backoff starts. They outlast a failover. */
     static final int QUICK_ROUNDS = 20;
@@ -48,19 +48,19 @@ final class LinkKeeper {
      * Delay before a second offer: the driver reports a dead connection slightly before it accepts
      * a replacement.
      */
-    static final Duration SECOND_LOOK = Duration.ofSeconds(1);
+    static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
 
     /** The driver checks for timed-out requests once per second. */
     private static final Duration SLACK = Duration.ofSeconds(1);
 
     private final int links;
-    private final Duration settling;
+    private final Duration resendTime;
     private final List<HostPort> servers;
-    private final Backoff backoff = new Backoff(REST.plus(REST), LONGEST_PAUSE);
+    private final Backoff backoff = new Backoff(ROUND_PAUSE.plus(ROUND_PAUSE), LONGEST_PAUSE);
     private int failedRounds;
     private int dead;
     private int failures;
-    private boolean looked;
+    private boolean rechecking;
     private long notBefore;
     private boolean sizeUnsure;
     private long resizeNotBefore;
@@ -73,9 +73,9 @@ final class LinkKeeper {
      * @param requestLimit the timeout after which the driver resends a request on another
      *     connection
      */
-    LinkKeeper(int links, List<HostPort> servers, Duration requestLimit, long now) {
+    ReconnectPolicy(int links, List<HostPort> servers, Duration requestLimit, long now) {
         this.links = links;
-        this.settling = requestLimit.plus(SLACK);
+        this.resendTime = requestLimit.plus(SLACK);
         this.servers = new ArrayList<>(servers);
         this.notBefore = now;
     }
@@ -88,7 +88,7 @@ final class LinkKeeper {
             failedRounds = 0;
             backoff.reset();
         }
-        looked = false;
+        rechecking = false;
         sizeUnsure = true;
         dead = Math.min(links, dead + count);
     }
@@ -108,13 +108,13 @@ final class LinkKeeper {
         failures = 0;
         if (dead == 0) {
             // Avoid a busy loop with servers that accept a connection and then close it.
-            notBefore = now + REST.toNanos();
+            notBefore = now + ROUND_PAUSE.toNanos();
             allAlive(now);
         }
     }
 
     private void allAlive(long now) {
-        resizeNotBefore = now + settling.toNanos();
+        resizeNotBefore = now + resendTime.toNanos();
     }
 
     /** Records that the device has been resized. */
@@ -124,12 +124,12 @@ final class LinkKeeper {
 
     /** Records that the driver did not need the offered connection. */
     void notNeeded(long now) {
-        if (looked) {
+        if (rechecking) {
             dead = 0;
             allAlive(now);
         } else {
-            looked = true;
-            notBefore = now + SECOND_LOOK.toNanos();
+            rechecking = true;
+            notBefore = now + RECHECK_DELAY.toNanos();
         }
     }
 
@@ -138,7 +138,8 @@ final class LinkKeeper {
         Collections.rotate(servers, -1);
         failures++;
         if (failures % servers.size() == 0) {
-            notBefore = now + (++failedRounds <= QUICK_ROUNDS ? REST : backoff.next()).toNanos();
+            notBefore =
+                    now + (++failedRounds <= QUICK_ROUNDS ? ROUND_PAUSE : backoff.next()).toNanos();
         }
     }
 
@@ -148,7 +149,7 @@ final class LinkKeeper {
     }
 
     /** Replaces the list of servers, in order of preference. An empty list is ignored. */
-    void learn(List<HostPort> known) {
+    void updateServers(List<HostPort> known) {
         if (!known.isEmpty()) {
             servers.clear();
             servers.addAll(known);

@@ -15,14 +15,15 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that each mirror declared in sync by a rebuild has every acknowledged write, unless a doubt is reported.
+ * Checks that each mirror declared in sync by a rebuild has every acknowledged write, unless a
+ * doubt is reported.
  */
-class VerdictTest {
+class InSyncEstimateTest {
 
     private static final int SEEDS = 20_000;
 
-    private static Verdict judge(ModelExtent extent) {
-        return Verdict.of(extent.copies.stream().map(Copy::words).toList());
+    private static InSyncEstimate judge(ModelExtent extent) {
+        return InSyncEstimate.of(extent.copies.stream().map(Copy::words).toList());
     }
 
     private static void checkHolds(Copy copy, List<Change> acknowledged, String seed) {
@@ -30,31 +31,29 @@ class VerdictTest {
         assertEquals(acknowledged, copy.changes.subList(0, acknowledged.size()), seed);
     }
 
-    /**
-     * A resyncing mirror copies the changes that are not in the shared history.
-     */
-    private static void checkShares(Copy other, Copy source, Verdict verdict, String seed) {
+    /** A resyncing mirror copies the changes that are not in the shared history. */
+    private static void checkShares(Copy other, Copy source, InSyncEstimate estimate, String seed) {
         Position last = other.last();
-        long shared = SharedHistory.lastShared(last, verdict.history());
+        long shared = SharedHistory.lastShared(last, estimate.history());
         int both = (int) Math.min(shared, source.changes.size());
         assertEquals(source.changes.subList(0, both), other.changes.subList(0, both), seed);
     }
 
     @Test
-    void whoIsInSyncHasEveryAcknowledgedWrite() {
+    void inSyncMirrorsHaveEveryAcknowledgedWrite() {
         int certain = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             ModelExtent extent = new ModelExtent(seed, 1 + (int) (seed % 3));
             for (int i = 0; i < 5 + seed % 40; i++) {
                 extent.step();
             }
-            Verdict verdict = judge(extent);
-            if (!verdict.doubts().isEmpty()) {
+            InSyncEstimate estimate = judge(extent);
+            if (!estimate.doubts().isEmpty()) {
                 continue;
             }
             certain++;
             Set<Long> inSync =
-                    verdict.inSync().stream().map(MirrorWords::id).collect(Collectors.toSet());
+                    estimate.inSync().stream().map(MirrorWords::id).collect(Collectors.toSet());
             String which = "seed " + seed;
             Copy source =
                     extent.copies.stream()
@@ -67,7 +66,7 @@ class VerdictTest {
                     checkHolds(copy, extent.acknowledged, which);
                     assertEquals(source.changes, copy.changes, which);
                 } else if (!copy.stale) {
-                    checkShares(copy, source, verdict, which);
+                    checkShares(copy, source, estimate, which);
                 }
             }
         }
@@ -97,17 +96,19 @@ class VerdictTest {
     @Test
     void aMissingMemberIsADoubt() {
         Position last = new Position(3, 9);
-        Verdict verdict =
-                Verdict.of(List.of(mirror(1, last, 3, 1, 2, 3), mirror(2, last, 3, 1, 2, 3)));
-        assertEquals(1, verdict.doubts().size());
-        assertTrue(verdict.doubts().getFirst().contains("mirror 3"), verdict.toString());
+        InSyncEstimate estimate =
+                InSyncEstimate.of(
+                        List.of(mirror(1, last, 3, 1, 2, 3), mirror(2, last, 3, 1, 2, 3)));
+        assertEquals(1, estimate.doubts().size());
+        assertTrue(estimate.doubts().getFirst().contains("mirror 3"), estimate.toString());
     }
 
     @Test
     void mirrorsThatHeardOfDifferentSetsInOneEpochDisagree() {
         Position last = new Position(3, 9);
-        Verdict verdict = Verdict.of(List.of(mirror(1, last, 3, 1), mirror(2, last, 3, 1, 2)));
-        assertTrue(verdict.doubts().toString().contains("disagree"), verdict.toString());
-        assertEquals(1, verdict.inSync().size());
+        InSyncEstimate estimate =
+                InSyncEstimate.of(List.of(mirror(1, last, 3, 1), mirror(2, last, 3, 1, 2)));
+        assertTrue(estimate.doubts().toString().contains("disagree"), estimate.toString());
+        assertEquals(1, estimate.inSync().size());
     }
 }
