@@ -66,7 +66,7 @@ public record SchedulesReport(List<Schedule> schedules) implements Report {
                     s.at,
                     s.keep,
                     s.next,
-                    s.failure.isEmpty() ? "ok" : "failed: " + s.failure);
+                    s.failure.isEmpty() ? "well" : "failed: " + s.failure);
         }
         return table.toString();
     }
