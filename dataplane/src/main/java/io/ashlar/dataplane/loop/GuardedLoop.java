@@ -162,7 +162,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
                 super.runIo();
                 runAllTasks(TASKS_NANOS);
             } catch (RuntimeException | Error e) { // thrown on, nobody would ever run the loop
-                LOG.error("a turn of an event loop failed", e);
+                LOG.error("an event loop iteration failed on the guard thread", e);
             }
         }
         wantedBack = false;

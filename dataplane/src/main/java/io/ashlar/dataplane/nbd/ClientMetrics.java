@@ -51,7 +51,7 @@ final class ClientMetrics {
             hosts.put(host, left);
         } else {
             hosts.remove(host);
-            LOG.info("volume {}: {} has left", volume, host);
+            LOG.info("volume {}: detached by {}", volume, host);
         }
     }
 

@@ -14,5 +14,5 @@ record Farewell(String why, Predicate<TransmissionHandler> isMeantFor) {
     /** After a change of the access rules. */
     static final Farewell FORBIDDEN =
             new Farewell(
-                    "the access rules do not allow it any more", TransmissionHandler::isForbidden);
+                    "the access rules no longer allow this connection", TransmissionHandler::isForbidden);
 }

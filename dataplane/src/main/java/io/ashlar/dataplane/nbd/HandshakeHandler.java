@@ -111,7 +111,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             reader.next(inflow.first()).ifPresent(this::apply);
         }
         if (heardAll && !handshake.waiting() && inflow.isEmpty()) {
-            close("the client says no more");
+            close("the client closed its side of the connection");
         }
         if (!over) {
             channel.config().setAutoRead(listening());

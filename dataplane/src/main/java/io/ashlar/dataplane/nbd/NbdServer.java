@@ -86,7 +86,7 @@ public final class NbdServer implements AutoCloseable {
             if (listener.tls() != TlsMode.OFF && service.tls().isEmpty()) {
                 throw new StorageException(
                         ErrorCode.INVALID,
-                        "TLS is wanted on " + listener.address() + " but no certificate is given");
+                        "TLS is enabled on " + listener.address() + " but no certificate is given");
             }
         }
         for (NbdListener listener : listeners) {
@@ -182,7 +182,7 @@ public final class NbdServer implements AutoCloseable {
      * clients that connect again hear its size as it is now.
      */
     public void reconnect(VolumeId volume) {
-        tell(new Farewell("its client is to connect anew", one -> one.serves(volume)));
+        tell(new Farewell("the client must reconnect", one -> one.serves(volume)));
     }
 
     private void tell(Object event) {

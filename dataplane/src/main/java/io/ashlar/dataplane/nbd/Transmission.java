@@ -111,7 +111,7 @@ final class Transmission implements BytePool.Holder {
 
     @Override
     public void dropStalled() {
-        drop("others wait for the bytes that it neither sends nor reads");
+        drop("the client is stalled and holds buffer space that other clients need");
     }
 
     /** The volume is at its limit: nothing is asked for until {@link #wake}. */
@@ -233,7 +233,7 @@ final class Transmission implements BytePool.Holder {
             case STARVED -> {}
             case HEADER -> begin(reader.header());
             case PAYLOAD -> execute(reader.header(), reader.takePayload());
-            case BROKEN -> drop("a request does not begin as one");
+            case BROKEN -> drop("a request has the wrong magic number");
         }
         return !closed;
     }
@@ -284,7 +284,7 @@ final class Transmission implements BytePool.Holder {
             reader.receive(new byte[(int) payload]);
         } else if (session.dialect() == Dialect.EXTENDED
                 && Long.compareUnsigned(payload, ExportReply.MAX_PAYLOAD) > 0) {
-            drop("a payload of " + Long.toUnsignedString(payload) + " bytes");
+            drop("oversized payload of " + Long.toUnsignedString(payload) + " bytes");
             return false;
         } else {
             reader.skip(payload);

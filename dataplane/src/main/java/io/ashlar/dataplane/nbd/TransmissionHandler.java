@@ -162,7 +162,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
 
     private void look() {
         if (contact.outOfTouch()) {
-            leave("the client's machine answers no more");
+            leave("the client's machine no longer responds");
         } else if (contact.broken()) {
             leave("the connection is broken");
         }
@@ -203,7 +203,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         if (detached || !channel.isActive()) {
             detach();
         } else if (contact.broken()) {
-            leave("the client has left before its answers");
+            leave("the client disconnected with requests in flight");
         } else {
             resend.ifPresent(this::resendIfPresent);
             pump();
@@ -247,11 +247,11 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     /** Only a client that has all its answers sees an orderly end. */
     private void part(LastWords words) {
         if (words.unanswered()) {
-            leave("the client has left before its answers");
+            leave("the client disconnected with requests in flight");
             return;
         }
         if (!words.disconnects()) {
-            LOG.info("{} is closed: the client left without a word", channel);
+            LOG.info("{} is closed: the client disconnected without NBD_CMD_DISC", channel);
         }
         closeWhenSent();
     }

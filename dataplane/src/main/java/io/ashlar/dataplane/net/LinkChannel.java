@@ -141,7 +141,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
             if (moving && in.isReadable()) {
                 throw new StorageException(
                         ErrorCode.INVALID,
-                        "the caller did not wait for the welcome; it may have given up");
+                        "the connecting server sent data before WELCOME; it may have timed out");
             }
         } catch (StorageException e) {
             refuse(e);
@@ -293,7 +293,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
             close(
                     "more than "
                             + endpoint.config().maxOutboundBytes()
-                            + " bytes wait for the network");
+                            + " bytes are queued for sending");
         }
     }
 
@@ -385,7 +385,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         @Override
         public void silent(Duration since) {
             endpoint.metrics().silent();
-            close("nothing has come for " + since.toMillis() + " ms");
+            close("nothing received for " + since.toMillis() + " ms");
         }
     }
 

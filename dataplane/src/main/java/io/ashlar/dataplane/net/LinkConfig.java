@@ -48,7 +48,7 @@ public record LinkConfig(
                 || silence.toMillis() < 4
                 || maxOutboundBytes < 2 << 20
                 || maxAccepted < 1) {
-            throw new IllegalArgumentException("limits of links out of bounds");
+            throw new IllegalArgumentException("a link limit is out of range");
         }
     }
 

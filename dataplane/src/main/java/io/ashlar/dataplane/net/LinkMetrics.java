@@ -102,7 +102,7 @@ public final class LinkMetrics {
     private synchronized String others() {
         long count = unsaid;
         unsaid = 0;
-        return count == 0 ? "" : " (" + count + " more not logged before)";
+        return count == 0 ? "" : " (" + count + " earlier warnings suppressed)";
     }
 
     /** The port of one who connects is another each time. */

@@ -102,7 +102,7 @@ public final class PeerConnector implements AutoCloseable {
         }
         beganAtNanos = System.nanoTime();
         if (address.isUnresolved()) {
-            handler.failed("no address is known for the name " + peer.address().host());
+            handler.failed("cannot resolve the host name " + peer.address().host());
             ended();
             return;
         }

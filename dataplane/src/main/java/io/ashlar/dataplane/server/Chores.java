@@ -102,7 +102,7 @@ final class Chores implements AutoCloseable {
             }
         } catch (RuntimeException | OutOfMemoryError e) {
             // Without its heartbeat, say, a server is gone for the cluster until it starts again.
-            LOG.error("{} failed, and is tried again", name, e);
+            LOG.error("periodic task '{}' failed and will be retried", name, e);
         }
         return Optional.empty();
     }

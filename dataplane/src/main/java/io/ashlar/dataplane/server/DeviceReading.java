@@ -5,17 +5,17 @@ import io.ashlar.common.metrics.Meaning;
 
 /** What a server shows of one of its devices; everything is counted since it was opened. */
 record DeviceReading(
-        @Meaning("Bytes that the device was made for.") long capacityBytes,
-        @Meaning("Bytes of blocks that mirrors hold.") long liveBytes,
-        @Meaning("Bytes that clients may still write before there is no space left.")
+        @Meaning("Capacity of the device in bytes, set when it was formatted.") long capacityBytes,
+        @Meaning("Bytes of live data that mirrors store on the device.") long liveBytes,
+        @Meaning("Free space: bytes that clients can still write.")
                 long freeBytes,
-        @Meaning("Bytes written to its log.") long logWrittenBytes,
-        @Meaning("Of those, bytes that were moved to make room.") long cleanedBytes,
-        @Meaning("Bytes of the log that bypassed the page cache.") long logDirectBytes,
+        @Meaning("Bytes written to the device's log.") long logWrittenBytes,
+        @Meaning("Bytes of the log that garbage collection rewrote.") long cleanedBytes,
+        @Meaning("Bytes of the log that were written with direct I/O.") long logDirectBytes,
         @Meaning("How long each sync of the log took.") Latency.Counted sync,
-        @Meaning("Whether it has failed: its mirrors are copied elsewhere.") boolean failed,
-        @Meaning("For how long the device's thread has not answered; 0 while it does.")
+        @Meaning("Whether the device has failed. Its mirrors are then rebuilt elsewhere.") boolean failed,
+        @Meaning("How long the device's thread has been unresponsive; 0 if it responds.")
                 double silentSeconds,
-        @Meaning("Since the last scrub of all that it holds ended; NaN if none did.")
+        @Meaning("Time since the last complete scrub ended; NaN if none has.")
                 double scrubAgeSeconds,
-        @Meaning("Blocks that scrubs have found bad.") long scrubBadBlocks) {}
+        @Meaning("Bad blocks found by scrubbing.") long scrubBadBlocks) {}

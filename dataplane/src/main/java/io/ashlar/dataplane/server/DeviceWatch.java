@@ -65,8 +65,7 @@ final class DeviceWatch {
         if (!full && free < FULL_BYTES) {
             full = true;
             LOG.error(
-                    "device {} is full: writes to volumes with a mirror on it fail for want of"
-                            + " space; trim or delete volumes, or add a device",
+                    "device {} is full: writes to volumes with a mirror on it fail with ENOSPC; trim or delete volumes, or add a device",
                     directory);
         } else if (full && free >= FULL_BYTES + store.capacityBytes() / FREE_AGAIN_PART) {
             full = false;

@@ -47,10 +47,10 @@ final class KnownDevices {
         try (Reader in = TextFile.open(file)) {
             known.load(in);
         } catch (NoSuchFileException e) {
-            LOG.debug("{} is yet to be written", file);
+            LOG.debug("{} does not exist yet", file);
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "{} cannot be read, and is made anew from the devices: {}", file, Reason.of(e));
+                    "{} cannot be read, and will be rebuilt from the devices: {}", file, Reason.of(e));
         }
     }
 
@@ -72,11 +72,11 @@ final class KnownDevices {
         }
         if (mount.equals(was.get().mount)) {
             return Optional.of(
-                    "device %s is missing: %s had a disk of its own, and is on the file system of %s now; mount its disk, and start the container anew, or give it up with 'ashlar device replace %s'"
+                    "device %s is missing: %s had a disk of its own, and is on the file system of %s now; mount its disk and restart the container, or give the device up with 'ashlar device replace %s'"
                             .formatted(was.get().device, directory, file.getParent(), directory));
         }
         return Optional.of(
-                "device %s is missing: %s was on the file system mounted at %s, and is on that of %s now; mount its disk, and it is used at once, or give it up with 'ashlar device replace %s'"
+                "device %s is missing: %s was on the file system mounted at %s, and is now on the one mounted at %s; mount its disk (no restart is needed), or give the device up with 'ashlar device replace %s'"
                         .formatted(was.get().device, directory, was.get().mount, mount, directory));
     }
 
@@ -92,7 +92,7 @@ final class KnownDevices {
                     : Optional.of(
                             new Known(new DeviceId(UUID.fromString(parts[0])), Path.of(parts[1])));
         } catch (IllegalArgumentException e) {
-            LOG.warn("{}: what it says of {} is damaged, and made anew", file, directory);
+            LOG.warn("{}: the entry for {} is damaged and will be rebuilt", file, directory);
             return Optional.empty();
         }
     }

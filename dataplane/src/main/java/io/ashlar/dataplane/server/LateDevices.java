@@ -112,7 +112,7 @@ final class LateDevices {
             if (e.code() == ErrorCode.UNAVAILABLE) {
                 throw e;
             }
-            LOG.error("going on without a device: {}", e.getMessage());
+            LOG.error("continuing without a device: {}", e.getMessage());
             devices.refused(store, System.nanoTime());
             dropped.accept(store);
             return false;

@@ -80,7 +80,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
         }
         return answer instanceof Answer.Rejected
                 ? answer
-                : new Answer.Rejected(ErrorCode.NOT_FOUND, "the snapshots were given up");
+                : new Answer.Rejected(ErrorCode.NOT_FOUND, "the snapshots were aborted");
     }
 
     @Override
@@ -133,10 +133,10 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
                 default -> Optional.empty();
             };
         } catch (StorageException e) {
-            LOG.debug("how volume {} stands is not known: {}", volume, e.getMessage());
+            LOG.debug("cannot read the state of volume {}: {}", volume, e.getMessage());
             return Optional.empty();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the metadata group could not be asked", e);
+            LOG.error("a request to the metadata group failed unexpectedly", e);
             return Optional.empty();
         }
     }
@@ -147,7 +147,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
         } catch (StorageException e) {
             return new Answer.Rejected(e.code(), String.valueOf(e.getMessage()));
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the metadata group could not be asked", e);
+            LOG.error("a request to the metadata group failed unexpectedly", e);
             return new Answer.Rejected(ErrorCode.UNAVAILABLE, Reason.of(e));
         }
     }
@@ -170,10 +170,10 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
                 }
             } catch (RuntimeException | OutOfMemoryError e) {
                 // Who waits for this answer does nothing else until it has come.
-                LOG.error("the metadata group could not be asked", e);
+                LOG.error("a request to the metadata group failed unexpectedly", e);
             }
             if (pauseOrClosed(backoff)) {
-                return new Answer.Rejected(ErrorCode.UNAVAILABLE, "the server stops");
+                return new Answer.Rejected(ErrorCode.UNAVAILABLE, "the server is shutting down");
             }
         }
     }

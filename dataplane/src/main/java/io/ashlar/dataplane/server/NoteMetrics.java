@@ -70,8 +70,7 @@ final class NoteMetrics {
                 if (n.lossy()) {
                     lossy.mark();
                     LOG.error(
-                            "volume {}: extent {} goes on although writes may be lost: after the"
-                                    + " power of all its mirrors was, only what was not flushed",
+                            "volume {}: extent {} is active again, but writes may be lost; if all its mirrors lost power, only unflushed writes are affected",
                             volume,
                             n.extent());
                 }
@@ -86,8 +85,7 @@ final class NoteMetrics {
             }
             case Note.MirrorAdopted n ->
                     LOG.error(
-                            "volume {}: extent {} is to go on with mirror {} by an operator's"
-                                    + " override; {} of it are older than the rest",
+                            "volume {}: extent {} continues from mirror {} by an operator's override; {} of that mirror are stale",
                             volume,
                             n.extent(),
                             n.mirror(),
@@ -106,7 +104,7 @@ final class NoteMetrics {
                                 new Copying(n.blocks(), n.blocks(), 0),
                                 (before, _) -> before.again(n.blocks()));
                 LOG.info(
-                        "volume {}: mirror {} is back, {} to copy, {} before",
+                        "volume {}: mirror {} is back, {} to copy, {} copied earlier",
                         volume,
                         n.mirror(),
                         bytes(n.blocks()),
@@ -114,8 +112,7 @@ final class NoteMetrics {
             }
             case Note.MirrorFull n ->
                     LOG.warn(
-                            "volume {}: the device of mirror {} has no room for what it is to"
-                                    + " hold; it is tried again every 10 s at least",
+                            "volume {}: the device of mirror {} has no free space for its data; retrying with a backoff of up to 10 s",
                             volume,
                             n.mirror());
             case Note.BlocksCopied n -> {
@@ -145,7 +142,7 @@ final class NoteMetrics {
                 unreadable.mark();
                 LOG.error(
                         "volume {}: block {} of extent {} cannot be read on any in-sync mirror;"
-                                + " reads of it fail until it is written anew",
+                                + " reads of it fail until it is overwritten",
                         volume,
                         n.block(),
                         n.extent());

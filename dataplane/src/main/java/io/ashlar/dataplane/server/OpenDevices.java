@@ -89,8 +89,7 @@ final class OpenDevices implements AutoCloseable {
             for (Opening opening : openings) {
                 if (devices.size() > 1 && !opening.overBy(deadline)) {
                     LOG.error(
-                            "going on without device {}, which does not open: it is used once it"
-                                    + " does",
+                            "continuing without device {}, which did not open in time; it will be used once it opens",
                             path(opening.device));
                     missing.add(new Missing(opening.device, retries(), Optional.of(opening)));
                 } else {
@@ -133,7 +132,7 @@ final class OpenDevices implements AutoCloseable {
         if (!lost(why) || only) {
             throw why;
         }
-        LOG.error("going on without a device: {}", why.getMessage());
+        LOG.error("continuing without a device: {}", why.getMessage());
     }
 
     /** A device that is being opened, on a thread of its own: its disk may hang. */
@@ -233,14 +232,14 @@ final class OpenDevices implements AutoCloseable {
                     found.add(opened(one, store));
                     missing.remove(one);
 
-                    LOG.info("device {} is here now", path(one.device));
+                    LOG.info("device {} is now available", path(one.device));
                 }
             } catch (StorageException e) {
                 one.retries.failed(now);
                 missing.set(
                         missing.indexOf(one),
                         new Missing(one.device, one.retries, Optional.empty()));
-                LOG.error("going on without a device: {}", e.getMessage());
+                LOG.error("continuing without a device: {}", e.getMessage());
             }
         }
         return found;

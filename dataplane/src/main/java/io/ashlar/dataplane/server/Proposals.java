@@ -73,7 +73,7 @@ final class Proposals implements AutoCloseable {
             deliver(batch);
             backoff.reset();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("in-sync set changes are proposed again", e);
+            LOG.error("proposing in-sync set changes failed and will be retried", e);
             queue.addAll(batch); // a repetition has one effect
             LockSupport.parkNanos(backoff.next().toNanos());
         }
@@ -89,7 +89,7 @@ final class Proposals implements AutoCloseable {
                 answer(batch.get(i), changed.results().get(i));
             }
         } else {
-            LOG.error("in-sync set changes were answered with {}", answer);
+            LOG.error("unexpected answer to in-sync set changes: {}", answer);
         }
     }
 
@@ -97,7 +97,7 @@ final class Proposals implements AutoCloseable {
         try {
             proposal.answer().accept(proposal.change(), result);
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("nobody takes the answer to {}", proposal.change(), e);
+            LOG.error("cannot deliver the answer to {}", proposal.change(), e);
         }
     }
 

@@ -156,7 +156,7 @@ final class Registration {
                 && !status.cluster().equals(cluster)) {
             throw new StorageException(
                     ErrorCode.WRONG_CLUSTER,
-                    "the metadata group is that of cluster %s now, and this server is of cluster %s: it keeps what it has and waits for its own group"
+                    "the metadata group now belongs to cluster %s, but this server belongs to cluster %s: the server keeps its data and waits for its own group"
                             .formatted(status.cluster(), cluster));
         }
     }

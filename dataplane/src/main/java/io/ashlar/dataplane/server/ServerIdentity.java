@@ -60,7 +60,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
                         directory
                                 + " belongs to cluster "
                                 + found.cluster
-                                + ", but the metadata group is that of cluster "
+                                + ", but the metadata group belongs to cluster "
                                 + cluster
                                 + ": check --metadata");
             }
@@ -92,7 +92,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
         if (Files.exists(file)) {
             throw new StorageException(
                     ErrorCode.ALREADY_EXISTS,
-                    directory + " is a server's directory already: name another one");
+                    directory + " is already a server's directory: choose another one");
         }
         try {
             Files.createDirectories(directory);
@@ -113,7 +113,7 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
         if (!Files.exists(file)) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    directory + " is no server's directory: name what the server has as --dir");
+                    directory + " is not a server's directory: use the path of the server's --dir option");
         }
         try {
             return load(file);

@@ -19,7 +19,7 @@ final class ServerList {
         return switch (client.ask(new Query.ListServers())) {
             case Answer.Servers found -> found;
             case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
-            case Answer other -> throw new IllegalStateException("to a list of servers: " + other);
+            case Answer other -> throw new IllegalStateException("unexpected answer to ListServers: " + other);
         };
     }
 }

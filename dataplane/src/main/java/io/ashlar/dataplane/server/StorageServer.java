@@ -303,7 +303,7 @@ public final class StorageServer implements AutoCloseable {
                     }
                     LockSupport.parkNanos(POLL.toNanos());
                 }
-                case Answer other -> throw new IllegalStateException("to a status query: " + other);
+                case Answer other -> throw new IllegalStateException("unexpected answer to ShowStatus: " + other);
             }
         }
     }

@@ -77,7 +77,7 @@ final class Upkeep {
                 // Again and again: each registration of the server says that its devices are well.
                 Answer answer = client.submit(new Command.ReportDevice(self, store.device(), true));
                 if (answer instanceof Answer.Done && reported.add(store.device())) {
-                    LOG.error("{}; its mirrors are copied elsewhere", store.failure().get());
+                    LOG.error("{}; its mirrors will be rebuilt on other devices", store.failure().get());
                 }
             }
         }

@@ -177,7 +177,7 @@ final class VolumeCatalog implements VolumeDirectory {
     private static String refusal(String volume, Publications publications) {
         return publications.rows().isEmpty()
                 ? "volume '%s' is not published any more".formatted(volume)
-                : "volume '%s' is published to node '%s'; 'ashlar volume unpublish' ends that"
+                : "volume '%s' is published to node '%s'; run 'ashlar volume unpublish' to release it"
                         .formatted(volume, publications.rows().getFirst().node());
     }
 

@@ -43,7 +43,7 @@ final class LeaseLog implements LeaseWatcher {
 
     @Override
     public void gaveUp(ServedEpoch epoch, Command.GiveUpSnapshot snapshot) {
-        LOG.warn("volume {}: a snapshot is given up: {}", epoch.name(), snapshot.reason());
+        LOG.warn("volume {}: a snapshot was aborted: {}", epoch.name(), snapshot.reason());
     }
 
     @Override

@@ -5,6 +5,6 @@ import io.ashlar.common.metrics.Meaning;
 
 /** What a server shows of one of its event loops. */
 public record LoopReading(
-        @Meaning("How late the loop came to what was due, looked at 40 times a second.")
+        @Meaning("Timer delay of the event loop, sampled 40 times a second under load.")
                 Latency.Counted delay,
-        @Meaning("For how long the loop has not come to what is due.") double stalledSeconds) {}
+        @Meaning("How long the event loop's next timer is overdue.") double stalledSeconds) {}

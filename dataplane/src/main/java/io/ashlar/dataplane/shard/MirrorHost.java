@@ -36,7 +36,7 @@ public final class MirrorHost {
 
     /** Only the session ends: what is missing is sent again. */
     private static final StoreAnswer TOO_MUCH =
-            new StoreAnswer.Failed(ErrorCode.INVALID, "too much waits for the server's devices");
+            new StoreAnswer.Failed(ErrorCode.INVALID, "the write backlog of the server's devices is full");
 
     private record Hosted(Mirror mirror, DeviceStore device) {}
 

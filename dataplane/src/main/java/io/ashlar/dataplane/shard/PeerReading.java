@@ -4,9 +4,9 @@ import io.ashlar.common.metrics.Meaning;
 
 /** What a server shows of another one, to which its volumes need links. */
 public record PeerReading(
-        @Meaning("Links that are up, one for each event loop that needs it.") int links,
+        @Meaning("Open links to that server; each event loop that uses it has one.") int links,
         @Meaning("Links that are needed.") int linksWanted,
-        @Meaning("How long the oldest change has waited for a mirror there.") double lagSeconds) {
+        @Meaning("Age of the oldest write that a mirror there has not acknowledged.") double lagSeconds) {
 
     /** Of another event loop as well. */
     public PeerReading and(PeerReading other) {

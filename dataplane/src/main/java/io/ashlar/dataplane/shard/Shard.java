@@ -358,7 +358,7 @@ public final class Shard implements AutoCloseable {
     @Override
     public void close() {
         ticker.stop();
-        leases.epochs().forEach(epoch -> epoch.stepDown("the server stops"));
+        leases.epochs().forEach(epoch -> epoch.stepDown("the server is shutting down"));
         links.close();
     }
 }

@@ -174,7 +174,7 @@ class LinkTest {
                         far.send(large);
                     }
                 });
-        assertEquals("more than 4194304 bytes wait for the network", rig.far.awaitDown());
+        assertEquals("more than 4194304 bytes are queued for sending", rig.far.awaitDown());
         assertEquals(1, rig.count("net.links.overflowed"));
     }
 

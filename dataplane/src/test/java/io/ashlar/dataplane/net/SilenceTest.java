@@ -57,7 +57,7 @@ class SilenceTest {
             try (Socket socket = mute.accept()) {
                 socket.getOutputStream().write(welcome(2));
                 rig.near.awaitUp();
-                assertTrue(rig.near.awaitDown().startsWith("nothing has come for "));
+                assertTrue(rig.near.awaitDown().startsWith("nothing received for "));
             }
         }
         assertEquals(1, rig.count("net.links.silent"));
@@ -68,7 +68,7 @@ class SilenceTest {
         Socket caller = rig.raw(rig.listen(0).address());
         caller.getOutputStream().write(Rig.hello(Rig.CLUSTER, Rig.FAR, 1, 2, Hello.ROLE_PEER));
         rig.far.awaitUp();
-        assertTrue(rig.far.awaitDown().startsWith("nothing has come for "));
+        assertTrue(rig.far.awaitDown().startsWith("nothing received for "));
         assertEquals(1, rig.count("net.links.silent"));
     }
 

@@ -262,7 +262,7 @@ public final class Handshake {
                     List.of(send(code, export, request));
             case Question.Contexts(int code, ContextRequest request) ->
                     contexts(code, request, export);
-            case Question other -> throw new IllegalStateException(other + " is not answered so");
+            case Question other -> throw new IllegalStateException(other + " got the wrong kind of answer");
         };
     }
 
@@ -293,14 +293,14 @@ public final class Handshake {
                     List.of(
                             send(code, export, request),
                             new BeginTransmission(session(request.name())));
-            case Question other -> throw new IllegalStateException(other + " is not answered so");
+            case Question other -> throw new IllegalStateException(other + " got the wrong kind of answer");
         };
     }
 
     private List<HandshakeEffect> failed(ErrorCode code, String message) {
         int error = OptionReply.errorFor(code);
         return switch (answered()) {
-            case Question.None() -> throw new IllegalStateException("a failure of nothing");
+            case Question.None() -> throw new IllegalStateException("a failure arrived while no query was pending");
             case Question.Exports() -> refuse(OptionCode.LIST, error, message);
             case Question.ExportName(_) -> List.of(new Close(message));
             case Question.Export(int option, _) -> refuse(option, error, message);
@@ -349,7 +349,7 @@ public final class Handshake {
             return refuse(
                     code,
                     OptionReply.ERR_TLS_REQD,
-                    "'" + name + "' is not for clients without TLS");
+                    "'" + name + "' is not available to clients without TLS");
         }
         return refuse(code, OptionReply.ERR_POLICY, "not allowed to attach '" + name + "'");
     }

@@ -94,7 +94,7 @@ public final class HandshakeReader {
 
     private Optional<HandshakeInput> header(ByteBuffer whole) {
         if (whole.getLong() != Magic.OPTION) {
-            return Optional.of(new HandshakeInput.Malformed("an option does not begin as one"));
+            return Optional.of(new HandshakeInput.Malformed("an option has the wrong magic number"));
         }
         code = whole.getInt();
         long length = Integer.toUnsignedLong(whole.getInt());

@@ -97,7 +97,7 @@ public final class RequestRules {
                     : refused(NbdError.EINVAL, "duplicate or missing metadata contexts");
         }
         if (request.length() == 0) {
-            return refused(NbdError.EINVAL, "a block status of no bytes");
+            return refused(NbdError.EINVAL, "a block status request of length 0");
         }
         return within(request, sizeBytes, NbdError.EINVAL);
     }
