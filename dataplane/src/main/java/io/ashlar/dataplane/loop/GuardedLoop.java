@@ -26,7 +26,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLoop.class);
 
     /** Between the guard's looks. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(17);
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(17);
 
     /** A call that has taken so long blocks. It holds the loop up for one look more at most. */
     private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
@@ -34,14 +34,14 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     /** Tasks keep sockets waiting no longer. Netty's own 1 s lets a busy server look frozen. */
     static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final long RELIEVED = -1;
+    private static final long GUARD_RUNS = -1;
 
     /** Counts departures and returns, so it is odd during a call. */
-    private final AtomicLong trips = new AtomicLong();
+    private final AtomicLong loanState = new AtomicLong();
 
     private final Semaphore handedBack = new Semaphore(0);
     private final Thread guard = new FastThreadLocalThread(this::watch);
-    private volatile long departedAt;
+    private volatile long lentAt;
     private volatile boolean guardSleeps;
     private volatile boolean wantedBack;
     private volatile boolean ended;
@@ -61,7 +61,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
      * Has {@code call} run after this turn's tasks; false if no thread is to spare. On the loop.
      */
     public boolean lend(Runnable call) {
-        if (borrower != null || trips.get() == RELIEVED || isShuttingDown()) {
+        if (borrower != null || loanState.get() == GUARD_RUNS || isShuttingDown()) {
             return false;
         }
         borrower = call;
@@ -70,12 +70,14 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
 
     @Override
     public boolean inEventLoop(Thread thread) {
-        long trip = trips.get();
-        return isAway(trip) ? trip == RELIEVED && guard.equals(thread) : super.inEventLoop(thread);
+        long state = loanState.get();
+        return isLent(state)
+                ? state == GUARD_RUNS && guard.equals(thread)
+                : super.inEventLoop(thread);
     }
 
-    private static boolean isAway(long trip) {
-        return (trip & 1) != 0;
+    private static boolean isLent(long state) {
+        return (state & 1) != 0;
     }
 
     @Override
@@ -110,14 +112,14 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
             return;
         }
         borrower = null;
-        departedAt = System.nanoTime();
-        long trip = trips.incrementAndGet();
+        lentAt = System.nanoTime();
+        long state = loanState.incrementAndGet();
         if (guardSleeps) {
             guardSleeps = false;
             LockSupport.unpark(guard);
         }
         safeExecute(call);
-        if (!trips.compareAndSet(trip, trip + 1)) {
+        if (!loanState.compareAndSet(state, state + 1)) {
             wantedBack = true;
             wakeup(false);
             handedBack.acquireUninterruptibly();
@@ -130,33 +132,33 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
 
     private void watch() {
         while (!ended) {
-            look();
+            check();
         }
     }
 
-    private void look() {
-        long before = trips.get();
-        LockSupport.parkNanos(this, LOOK_NANOS);
-        long seen = trips.get();
-        if (!isAway(seen)) {
+    private void check() {
+        long before = loanState.get();
+        LockSupport.parkNanos(this, CHECK_NANOS);
+        long seen = loanState.get();
+        if (!isLent(seen)) {
             sleepWhile(before);
-        } else if (System.nanoTime() - departedAt >= BLOCKED_NANOS
-                && trips.compareAndSet(seen, RELIEVED)) {
-            standIn(seen);
+        } else if (System.nanoTime() - lentAt >= BLOCKED_NANOS
+                && loanState.compareAndSet(seen, GUARD_RUNS)) {
+            runAsGuard(seen);
         }
     }
 
     private void sleepWhile(long seen) {
-        while (trips.get() == seen && !ended) {
+        while (loanState.get() == seen && !ended) {
             guardSleeps = true;
-            if (trips.get() == seen) {
+            if (loanState.get() == seen) {
                 LockSupport.park(this);
             }
             guardSleeps = false;
         }
     }
 
-    private void standIn(long trip) {
+    private void runAsGuard(long state) {
         while (!wantedBack) {
             try {
                 super.runIo();
@@ -166,7 +168,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
             }
         }
         wantedBack = false;
-        trips.set(trip + 1);
+        loanState.set(state + 1);
         handedBack.release();
     }
 }

@@ -24,7 +24,7 @@ public final class Hangup {
     private static final long POLLFD_BYTES = 8;
 
     private static final long EVENTS_AT = 4;
-    private static final long CAME_AT = 6;
+    private static final long REVENTS_AT = 6;
 
     private static final short CLOSED_BY_PEER = 0x2000;
     private static final short BROKEN = 0x8 | 0x10;
@@ -50,12 +50,12 @@ public final class Hangup {
 
     /** Whether it has; false where that cannot be learnt, on loops of the JDK's selector. */
     public static boolean of(Channel channel) {
-        return came(channel, (short) (CLOSED_BY_PEER | BROKEN));
+        return hasEvents(channel, (short) (CLOSED_BY_PEER | BROKEN));
     }
 
     /** Whether it neither sends nor receives any more. */
     public static boolean both(Channel channel) {
-        return came(channel, BROKEN);
+        return hasEvents(channel, BROKEN);
     }
 
     /** How many bytes the kernel holds unread: behind a full buffer no close arrives. */
@@ -69,7 +69,7 @@ public final class Hangup {
         }
     }
 
-    private static boolean came(Channel channel, short events) {
+    private static boolean hasEvents(Channel channel, short events) {
         return channel instanceof UnixChannel unix
                 && unix.isOpen()
                 && (poll(unix.fd().intValue()) & events) != 0;
@@ -81,7 +81,7 @@ public final class Hangup {
             socket.set(JAVA_INT, 0, descriptor);
             socket.set(JAVA_SHORT, EVENTS_AT, CLOSED_BY_PEER);
             int ready = (int) POLL.invokeExact(socket, 1L, 0);
-            return ready > 0 ? socket.get(JAVA_SHORT, CAME_AT) : 0;
+            return ready > 0 ? socket.get(JAVA_SHORT, REVENTS_AT) : 0;
         } catch (Throwable e) {
             throw new IllegalStateException("poll", e); // it throws nothing; its handle might
         }

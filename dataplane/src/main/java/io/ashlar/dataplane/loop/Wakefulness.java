@@ -19,23 +19,23 @@ import java.util.concurrent.TimeUnit;
 public final class Wakefulness {
 
     /** Half a sleep: a loop that is late by the other half may count as one that slept. */
-    private static final long BEAT_NANOS = Duration.ofMillis(125).toNanos();
+    private static final long TICK_NANOS = Duration.ofMillis(125).toNanos();
 
     /**
      * Longer than a busy machine often keeps a loop waiting, shorter than any client's patience.
      */
-    private static final long SLEEP_NANOS = Duration.ofMillis(250).toNanos();
+    private static final long STALL_NANOS = Duration.ofMillis(250).toNanos();
 
     private final EventLoop loop;
-    private final Set<Runnable> sleepers = new LinkedHashSet<>();
-    private long beatNanos = System.nanoTime();
+    private final Set<Runnable> listeners = new LinkedHashSet<>();
+    private long tickNanos = System.nanoTime();
 
     /** Watches from now on, until the loop ends. */
     public Wakefulness(EventLoop loop) {
         this.loop = loop;
         Future<?> _ =
                 loop.scheduleWithFixedDelay(
-                        this::beat, BEAT_NANOS, BEAT_NANOS, TimeUnit.NANOSECONDS);
+                        this::tick, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
     }
 
     /** Whether the loop has just begun to run again. */
@@ -44,27 +44,27 @@ public final class Wakefulness {
     }
 
     private boolean slept(long now) {
-        return now - beatNanos > SLEEP_NANOS;
+        return now - tickNanos > STALL_NANOS;
     }
 
     /** {@code action} is run after every sleep. */
     public void onWaking(Runnable action) {
         requireLoop();
-        sleepers.add(action);
+        listeners.add(action);
     }
 
     /** It is run no more. */
     public void forget(Runnable action) {
         requireLoop();
-        sleepers.remove(action);
+        listeners.remove(action);
     }
 
-    private void beat() {
+    private void tick() {
         long now = System.nanoTime(); // once: a sleep between two looks would go unnoticed
         boolean slept = slept(now);
-        beatNanos = now;
+        tickNanos = now;
         if (slept) {
-            List.copyOf(sleepers).forEach(Runnable::run);
+            List.copyOf(listeners).forEach(Runnable::run);
         }
     }
 

@@ -25,7 +25,7 @@ final class ByteBudget {
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong spareUsed = new AtomicLong();
     private final List<BytePool> pools = new CopyOnWriteArrayList<>();
-    private final ConcurrentLinkedQueue<BytePool> line = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<BytePool> waiters = new ConcurrentLinkedQueue<>();
 
     /**
      * Grants {@code capacity} bytes, and any single request when nothing else is granted.
@@ -61,14 +61,14 @@ final class ByteBudget {
         if (tryTake(pool, bytes)) {
             return true;
         }
-        if (!line.contains(pool)) {
-            line.add(pool);
+        if (!waiters.contains(pool)) {
+            waiters.add(pool);
         }
         return tryTake(pool, bytes); // what was given back before it stood in line woke nobody
     }
 
     private boolean tryTake(BytePool pool, long bytes) {
-        BytePool first = line.peek();
+        BytePool first = waiters.peek();
         if (first != null && first != pool) {
             return false;
         }
@@ -98,12 +98,12 @@ final class ByteBudget {
     /** Returns bytes of the spare share. */
     void giveSpare(long bytes) {
         spareUsed.addAndGet(-bytes);
-        wakeModest();
+        wakeSpareWaiter();
     }
 
     /** Who may take of the spare share need not be the first in line. */
-    void wakeModest() {
-        line.forEach(BytePool::wakeModestSoon);
+    void wakeSpareWaiter() {
+        waiters.forEach(BytePool::wakeSpareWaiterSoon);
     }
 
     /** Returns bytes. */
@@ -114,20 +114,20 @@ final class ByteBudget {
 
     /** No connection of the pool waits any more, or one has got its bytes. */
     void forget(BytePool pool) {
-        if (line.remove(pool)) {
+        if (waiters.remove(pool)) {
             wakeFirst();
         }
     }
 
     /** Has every loop look for those who sit on their bytes, if any loop waits for some. */
     void dropStalled(long nowNanos, long stallNanos) {
-        if (!line.isEmpty()) {
+        if (!waiters.isEmpty()) {
             pools.forEach(pool -> pool.dropStalledSoon(nowNanos, stallNanos));
         }
     }
 
     private void wakeFirst() {
-        BytePool first = line.peek();
+        BytePool first = waiters.peek();
         if (first != null) {
             first.wakeSoon();
         }

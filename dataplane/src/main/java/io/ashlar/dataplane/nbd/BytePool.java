@@ -17,7 +17,10 @@ final class BytePool {
     /** A connection of the loop. */
     interface Holder {
 
-        /** Looks whether it holds bytes that have hardly moved for so long; see {@link Pace}. */
+        /**
+         * Looks whether it holds bytes that have hardly moved for so long; see {@link
+         * StallDetector}.
+         */
         boolean stalled(long nowNanos, long stallNanos);
 
         /** Closes it. */
@@ -28,7 +31,7 @@ final class BytePool {
     private final Executor loop;
     private final ArrayDeque<Window> waiting = new ArrayDeque<>();
     private final Set<Holder> holders = new LinkedHashSet<>();
-    private long lookedNanos = Long.MIN_VALUE / 2;
+    private long checkedNanos = Long.MIN_VALUE / 2;
 
     BytePool(ByteBudget budget, Executor loop) {
         this.budget = budget;
@@ -62,17 +65,17 @@ final class BytePool {
     }
 
     private boolean takeSpare(Window window, long holds, long bytes) {
-        if (!modest(holds) || !budget.takeSpare(bytes)) {
+        if (!mayUseSpare(holds) || !budget.takeSpare(bytes)) {
             return false;
         }
         window.tookSpare(bytes);
         waiting.remove(window);
-        budget.wakeModest(); // there may be room for the next
+        budget.wakeSpareWaiter(); // there may be room for the next
         return true;
     }
 
     /** Whether a connection holds only what is its own. */
-    private boolean modest(long holds) {
+    private boolean mayUseSpare(long holds) {
         return budget.shared(0, holds) == 0;
     }
 
@@ -124,10 +127,10 @@ final class BytePool {
     }
 
     private void dropOwn(long nowNanos, long stallNanos) {
-        if (nowNanos - lookedNanos < stallNanos / 4) {
+        if (nowNanos - checkedNanos < stallNanos / 4) {
             return;
         }
-        lookedNanos = nowNanos;
+        checkedNanos = nowNanos;
         for (Holder holder : List.copyOf(holders)) {
             if (holder.stalled(nowNanos, stallNanos)) {
                 holder.dropStalled();
@@ -136,10 +139,10 @@ final class BytePool {
     }
 
     /** The first of those who may take of the spare share may ask again. */
-    void wakeModestSoon() {
+    void wakeSpareWaiterSoon() {
         loop.execute(() ->
                 waiting.stream()
-                        .filter(window -> modest(window.held()))
+                        .filter(window -> mayUseSpare(window.held()))
                         .findFirst()
                         .ifPresent(Window::wake));
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * the connection's loop.
  */
 final class CloseProbe {
-    private static final long LOOK_MILLIS = 2;
+    private static final long POLL_MILLIS = 2;
 
     private enum State {
         SURE,
@@ -18,13 +18,13 @@ final class CloseProbe {
     }
 
     private final EventLoop loop;
-    private final Contact contact;
+    private final ClientSocket socket;
     private final Runnable send;
     private final Runnable answered;
     private State state = State.SURE;
 
     /** Counts the questions: only the answer to the last one ends a doubt. */
-    private long asked;
+    private long probes;
 
     /**
      * Without a doubt.
@@ -33,16 +33,16 @@ final class CloseProbe {
      * @param answered runs when the client's kernel has acknowledged that, or has reset the
      *     connection
      */
-    CloseProbe(EventLoop loop, Contact contact, Runnable send, Runnable answered) {
+    CloseProbe(EventLoop loop, ClientSocket socket, Runnable send, Runnable answered) {
         this.loop = loop;
-        this.contact = contact;
+        this.socket = socket;
         this.send = send;
         this.answered = answered;
     }
 
     /** The client may have gone elsewhere, and no close was seen behind this inflow. */
-    void doubt(Inflow inflow) {
-        if (contact.mayHideClose(inflow.bytes())) {
+    void doubt(InputBuffer input) {
+        if (socket.mayHideClose(input.bytes())) {
             state = State.IN_DOUBT;
         }
     }
@@ -51,11 +51,11 @@ final class CloseProbe {
     void ask() {
         if (state == State.IN_DOUBT) {
             state = State.ASKED;
-            long question = ++asked;
+            long probe = ++probes;
             loop.execute(() -> {
-                if (question == asked) {
+                if (probe == probes) {
                     send.run();
-                    look(question);
+                    poll(probe);
                 }
             });
         }
@@ -66,12 +66,12 @@ final class CloseProbe {
         return state == State.SURE;
     }
 
-    private void look(long question) {
-        if (question != asked) {
+    private void poll(long probe) {
+        if (probe != probes) {
             return;
         }
-        if (contact.unacknowledged()) {
-            var _ = loop.schedule(() -> look(question), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        if (socket.unacknowledged()) {
+            var _ = loop.schedule(() -> poll(probe), POLL_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
         if (state == State.ASKED) {

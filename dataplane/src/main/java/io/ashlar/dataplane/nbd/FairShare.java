@@ -17,29 +17,29 @@ final class FairShare {
     private static final long SHARE_BYTES = 512 << 10;
 
     /** A short request counts as so long: a share is 32 of them. */
-    private static final long LEAST_BYTES = 16 << 10;
+    private static final long MIN_WEIGHT_BYTES = 16 << 10;
 
-    private final Neighbours.Volume volume;
+    private final VolumeActivity.Volume volume;
     private final Runnable wake;
     private long own;
     private boolean refused;
 
     /** {@code wake} is run, perhaps in vain, when a refused request may be asked for again. */
-    FairShare(Neighbours.Volume volume, Runnable wake) {
+    FairShare(VolumeActivity.Volume volume, Runnable wake) {
         this.volume = volume;
         this.wake = wake;
     }
 
     /** Whether a request may begin; if not, asks to be woken. */
     boolean admits(RequestHeader request) {
-        refused = own > 0 && weight(request) > 0 && volume.crowds(SHARE_BYTES);
+        refused = own > 0 && weight(request) > 0 && volume.exceeds(SHARE_BYTES);
         return !refused;
     }
 
     /** The volume is asked. */
     void begun(RequestHeader request, long nowNanos) {
         count(weight(request));
-        volume.asks(nowNanos);
+        volume.markBusy(nowNanos);
     }
 
     /** The volume has answered. */
@@ -63,6 +63,6 @@ final class FairShare {
 
     private static long weight(RequestHeader request) {
         boolean data = request.is(Command.READ) || request.is(Command.WRITE);
-        return data ? Math.max(LEAST_BYTES, request.length()) : 0;
+        return data ? Math.max(MIN_WEIGHT_BYTES, request.length()) : 0;
     }
 }

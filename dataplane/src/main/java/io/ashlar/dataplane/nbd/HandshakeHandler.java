@@ -49,12 +49,12 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private static final long CLOSE_NOTIFY_MILLIS = 200;
 
     /** For a client to take the last answers of a handshake that led nowhere. */
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Channel channel;
     private AccessRules.Client client;
-    private final Service service;
-    private final Inflow inflow = new Inflow();
+    private final ServerContext service;
+    private final InputBuffer received = new InputBuffer();
     private HandshakeReader reader;
     private Handshake handshake;
     private Optional<AttachedVolume> attached = Optional.empty();
@@ -66,10 +66,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
      */
     private SoftReference<Map<String, ExportInfo>> listed = new SoftReference<>(Map.of());
 
-    private boolean heardAll;
-    private boolean over;
+    private boolean inputClosed;
+    private boolean finished;
 
-    HandshakeHandler(Channel channel, SocketAddress peer, TlsMode tls, Service service) {
+    HandshakeHandler(Channel channel, SocketAddress peer, TlsMode tls, ServerContext service) {
         this.channel = channel;
         this.service = service;
         this.client = new AccessRules.Client(peer, Optional.empty());
@@ -94,7 +94,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        if (over) {
+        if (finished) {
             ((ByteBuf) message).release();
             return;
         }
@@ -102,18 +102,18 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             // qemu sends an option's data only when its header is acknowledged: 40 ms each.
             socket.config().setTcpQuickAck(true);
         }
-        inflow.add((ByteBuf) message);
+        received.add((ByteBuf) message);
         pump();
     }
 
     private void pump() {
-        while (!over && listening() && !inflow.isEmpty()) {
-            reader.next(inflow.first()).ifPresent(this::apply);
+        while (!finished && listening() && !received.isEmpty()) {
+            reader.next(received.first()).ifPresent(this::apply);
         }
-        if (heardAll && !handshake.waiting() && inflow.isEmpty()) {
+        if (inputClosed && !handshake.waiting() && received.isEmpty()) {
             close("the client closed its side of the connection");
         }
-        if (!over) {
+        if (!finished) {
             channel.config().setAutoRead(listening());
         }
     }
@@ -129,7 +129,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void apply(HandshakeInput input) {
-        if (over) {
+        if (finished) {
             return;
         }
         if (input instanceof HandshakeInput.Listed(List<ExportInfo> exports)) {
@@ -215,7 +215,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void moveTo(AttachedVolume volume) {
         stopTimer();
-        if (over) {
+        if (finished) {
             volume.loop().execute(volume::detach);
         } else if (volume.loop().inEventLoop()) {
             arrived(volume);
@@ -237,7 +237,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void arrived(AttachedVolume volume) {
-        if (over) {
+        if (finished) {
             volume.detach();
             return;
         }
@@ -248,15 +248,15 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private void transmit(Session session) {
         AttachedVolume volume = attached.orElseThrow();
         attached = Optional.empty();
-        over = true;
+        finished = true;
         TransmissionHandler next =
-                new TransmissionHandler(channel, client, session, volume, inflow, service);
+                new TransmissionHandler(channel, client, session, volume, received, service);
         channel.pipeline().replace(this, "transmission", next);
-        next.start(heardAll);
+        next.start(inputClosed);
     }
 
     private void startTls() {
-        if (!inflow.isEmpty()) {
+        if (!received.isEmpty()) {
             // What came with STARTTLS came before TLS: not to be taken for what is protected by it.
             close("data between STARTTLS and TLS");
             return;
@@ -272,7 +272,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (event instanceof ServerClosing) {
             apply(new HandshakeInput.ShuttingDown());
         } else if (event instanceof ChannelInputShutdownEvent) {
-            heardAll = true; // it may wait for answers yet
+            inputClosed = true; // it may wait for answers yet
             startTimer();
             pump();
         } else if (event instanceof SslHandshakeCompletionEvent tlsDone) {
@@ -296,7 +296,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
      * its time again with each answer: a list may be long, and the way to the client too.
      */
     private void awaitClient() {
-        if (over) {
+        if (finished) {
             return;
         }
         service.gate().enter(channel);
@@ -320,21 +320,21 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void timedOut() {
-        if (!over) {
+        if (!finished) {
             close("the handshake took too long");
-            cut();
+            forceClose();
         }
     }
 
     /** Whether the client has taken its answers or not. */
-    private void cut() {
+    private void forceClose() {
         var _ = channel.close();
     }
 
     /** What takes time now is ours. But a client that has closed its side may be gone. */
     private void clientWaits() {
         service.gate().leave(channel);
-        if (heardAll) {
+        if (inputClosed) {
             startTimer();
         } else {
             stopTimer();
@@ -342,24 +342,27 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void close(String reason) {
-        if (!over) {
+        if (!finished) {
             LOG.debug("{} is closed: {}", channel, reason);
-            over = true;
+            finished = true;
             service.gate().leave(channel);
             stopTimer();
             attached.ifPresent(AttachedVolume::detach);
-            inflow.release();
+            received.release();
             channel.config().setAutoRead(false);
             var _ =
                     channel.eventLoop()
-                            .schedule(this::cut, LAST_ANSWERS.toNanos(), TimeUnit.NANOSECONDS);
+                            .schedule(
+                                    this::forceClose,
+                                    CLOSE_TIMEOUT.toNanos(),
+                                    TimeUnit.NANOSECONDS);
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (!over) {
+        if (!finished) {
             close("the client is gone");
         }
     }

@@ -44,16 +44,18 @@ public final class NbdServer implements AutoCloseable {
 
     private static final int BACKLOG = 1024;
 
-    /** A kernel is asked this often whether it is there; {@link Contact} judges the answers. */
+    /**
+     * A kernel is asked this often whether it is there; {@link ClientSocket} judges the answers.
+     */
     private static final int PROBE_SECONDS = 1;
 
-    private static final int MOST_PROBES = 127;
+    private static final int MAX_PROBES = 127;
     private static final WriteBufferWaterMark UNSENT =
             new WriteBufferWaterMark(256 << 10, 512 << 10);
-    private static final Duration LAST_REPLIES = Duration.ofSeconds(5);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
     private final EventLoopGroup loops;
-    private final Service service;
+    private final ServerContext service;
     private final ChannelGroup connections =
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final List<Listening> listening = new ArrayList<>();
@@ -72,8 +74,8 @@ public final class NbdServer implements AutoCloseable {
             NbdLimits limits,
             Metrics metrics) {
         this.loops = loops;
-        this.service = Service.of(directory, rules, tls, limits, new NbdMetrics(metrics));
-        rules.onChange(() -> tell(Farewell.FORBIDDEN));
+        this.service = ServerContext.of(directory, rules, tls, limits, new NbdMetrics(metrics));
+        rules.onChange(() -> broadcast(DisconnectRequest.FORBIDDEN));
     }
 
     /**
@@ -133,7 +135,7 @@ public final class NbdServer implements AutoCloseable {
                 bootstrap
                         .childOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_SECONDS)
                         .childOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_SECONDS)
-                        .childOption(EpollChannelOption.TCP_KEEPCNT, MOST_PROBES);
+                        .childOption(EpollChannelOption.TCP_KEEPCNT, MAX_PROBES);
             }
         }
         ChannelFuture bound = bootstrap.bind(transport.address(address)).awaitUninterruptibly();
@@ -182,10 +184,10 @@ public final class NbdServer implements AutoCloseable {
      * clients that connect again hear its size as it is now.
      */
     public void reconnect(VolumeId volume) {
-        tell(new Farewell("the client must reconnect", one -> one.serves(volume)));
+        broadcast(new DisconnectRequest("the client must reconnect", one -> one.serves(volume)));
     }
 
-    private void tell(Object event) {
+    private void broadcast(Object event) {
         for (Channel channel : connections) {
             channel.pipeline().fireUserEventTriggered(event);
         }
@@ -201,10 +203,10 @@ public final class NbdServer implements AutoCloseable {
             }
         }
         listening.clear();
-        tell(ServerClosing.NOW);
+        broadcast(ServerClosing.NOW);
         connections
                 .newCloseFuture()
-                .awaitUninterruptibly(LAST_REPLIES.toSeconds(), TimeUnit.SECONDS);
+                .awaitUninterruptibly(DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         connections.close().awaitUninterruptibly();
     }
 

@@ -27,7 +27,7 @@ final class Outbox {
     private final Window window;
     private final Runnable sent;
     private final ArrayDeque<Part> parts = new ArrayDeque<>();
-    private final Pace outgoing = new Pace();
+    private final StallDetector outgoing = new StallDetector();
     private long queued;
     private int copied;
     private long held;
@@ -45,7 +45,7 @@ final class Outbox {
         this.sent = sent;
     }
 
-    /** Whether replies hold bytes and hardly leave; see {@link Pace}. */
+    /** Whether replies hold bytes and hardly leave; see {@link StallDetector}. */
     boolean stalled(long nowNanos, long stallNanos) {
         return outgoing.stalled(held > 0, nowNanos, stallNanos);
     }

@@ -38,11 +38,11 @@ final class Transmission implements BytePool.Holder {
     private final ArrayDeque<Received> deferred = new ArrayDeque<>();
     private final Session session;
     private final AttachedVolume volume;
-    private final Inflow inflow;
+    private final InputBuffer input;
     private final Window window;
     private final FairShare share;
     private final Outbox outbox;
-    private final Line line;
+    private final ClientConnection connection;
     private final NbdMetrics metrics;
     private final ClientMetrics clients;
     private final RequestReader reader;
@@ -52,9 +52,9 @@ final class Transmission implements BytePool.Holder {
     private Optional<Refusal> refusal = Optional.empty();
     private long cost;
     private boolean parked;
-    private boolean resting;
+    private boolean throttled;
     private boolean admitted;
-    private final Pace incoming = new Pace();
+    private final StallDetector incoming = new StallDetector();
     private boolean held;
     private boolean pumping;
     private boolean ending;
@@ -63,21 +63,21 @@ final class Transmission implements BytePool.Holder {
     Transmission(
             Session session,
             AttachedVolume volume,
-            Inflow inflow,
+            InputBuffer input,
             Window window,
             FairShare share,
             Outbox outbox,
-            Line line,
+            ClientConnection connection,
             NbdMetrics metrics,
             ClientMetrics clients) {
         this.clients = clients;
         this.session = session;
         this.volume = volume;
-        this.inflow = inflow;
+        this.input = input;
         this.window = window;
         this.share = share;
         this.outbox = outbox;
-        this.line = line;
+        this.connection = connection;
         this.metrics = metrics;
         this.reader = new RequestReader(session.dialect());
         this.rules = new RequestRules(session);
@@ -97,7 +97,7 @@ final class Transmission implements BytePool.Holder {
         }
         pumping = false;
         if (!closed) {
-            line.reading(!parked && !ending);
+            connection.reading(!parked && !ending);
         }
     }
 
@@ -115,23 +115,23 @@ final class Transmission implements BytePool.Holder {
     }
 
     /** The volume is at its limit: nothing is asked for until {@link #wake}. */
-    void rest() {
-        resting = true;
+    void throttle() {
+        throttled = true;
     }
 
     /** The rest is over: the next {@link #pump} reads on. */
     void wake() {
-        resting = false;
+        throttled = false;
     }
 
-    /** Reads on, and executes nothing more until {@link #goOn}. */
+    /** Reads on, and executes nothing more until {@link #resume}. */
     void hold() {
         held = true;
-        line.reading(true);
+        connection.reading(true);
     }
 
     /** The end of {@link #hold}, if it was held. */
-    void goOn() {
+    void resume() {
         held = false;
         pump();
     }
@@ -151,7 +151,7 @@ final class Transmission implements BytePool.Holder {
     /** What was added to the outbox has left it: a disconnecting client may be let go. */
     void drained() {
         if (ending && !closed && window.idle()) {
-            line.closeWhenSent();
+            connection.closeWhenSent();
         }
     }
 
@@ -160,7 +160,7 @@ final class Transmission implements BytePool.Holder {
         ending = true;
         abandonUnread();
         volume.leaving();
-        line.reading(false);
+        connection.reading(false);
         drained();
     }
 
@@ -170,13 +170,14 @@ final class Transmission implements BytePool.Holder {
     }
 
     /** What the client has sent and this has not executed; more may follow. */
-    LastWords unheard() {
-        LastWords words = new LastWords(session.dialect(), reader.ahead(), busy());
+    UnprocessedRequests unprocessed() {
+        UnprocessedRequests requests =
+                new UnprocessedRequests(session.dialect(), reader.ahead(), busy());
         if (parked) {
-            words.hear(reader.header());
+            requests.scan(reader.header());
         }
-        inflow.peek(words::hear);
-        return words;
+        input.peek(requests::scan);
+        return requests;
     }
 
     /** Whether requests are under way. */
@@ -210,7 +211,7 @@ final class Transmission implements BytePool.Holder {
         }
         parked = false;
         window.leave();
-        inflow.release();
+        input.release();
     }
 
     private boolean step() {
@@ -222,10 +223,10 @@ final class Transmission implements BytePool.Holder {
         if (parked) {
             return admit();
         }
-        if (inflow.isEmpty()) {
+        if (input.isEmpty()) {
             return false;
         }
-        ByteBuf in = inflow.first();
+        ByteBuf in = input.first();
         int before = in.readableBytes();
         RequestReader.Step step = reader.next(in);
         incoming.moved(before - in.readableBytes());
@@ -239,7 +240,7 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean mayBegin(RequestHeader request) {
-        return line.present() && share.admits(request);
+        return connection.present() && share.admits(request);
     }
 
     private void begin(RequestHeader request) {
@@ -266,7 +267,7 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean admit() {
-        if (resting) {
+        if (throttled) {
             window.leave(); // nobody is to wait behind it for bytes that it does not take
             return false;
         }
@@ -366,7 +367,7 @@ final class Transmission implements BytePool.Holder {
                             exchange(request, cost, Transmission::sendSuccess));
             case FLUSH -> volume.flush(exchange(request, cost, Transmission::sendSuccess));
             case BLOCK_STATUS ->
-                    StatusInquiry.begin(
+                    BlockStatusQuery.begin(
                             volume,
                             request,
                             session,
@@ -376,13 +377,14 @@ final class Transmission implements BytePool.Holder {
         }
     }
 
-    private <T> Exchange<T> exchange(RequestHeader request, long cost, Exchange.Answer<T> answer) {
+    private <T> InFlightRequest<T> exchange(
+            RequestHeader request, long cost, InFlightRequest.Answer<T> answer) {
         long now = System.nanoTime();
         share.begun(request, now);
-        return new Exchange<>(this, request, cost, now, answer);
+        return new InFlightRequest<>(this, request, cost, now, answer);
     }
 
-    <T> void answered(Exchange<T> exchange, T result) {
+    <T> void answered(InFlightRequest<T> exchange, T result) {
         if (closed) {
             window.give(exchange.cost());
             return;
@@ -394,7 +396,7 @@ final class Transmission implements BytePool.Holder {
         exchange.answer().send(this, exchange, result);
     }
 
-    void failed(Exchange<?> exchange, NbdError error, String message) {
+    void failed(InFlightRequest<?> exchange, NbdError error, String message) {
         if (closed) {
             window.give(exchange.cost());
             return;
@@ -405,15 +407,16 @@ final class Transmission implements BytePool.Holder {
         send(replies.failure(exchange.request(), error, message), exchange.cost());
     }
 
-    private <T> void sendSuccess(Exchange<T> exchange, T result) {
+    private <T> void sendSuccess(InFlightRequest<T> exchange, T result) {
         send(replies.success(exchange.request()), exchange.cost());
     }
 
-    private void sendStatus(Exchange<List<ContextStatus>> exchange, List<ContextStatus> found) {
+    private void sendStatus(
+            InFlightRequest<List<ContextStatus>> exchange, List<ContextStatus> found) {
         send(replies.status(exchange.request(), found), exchange.cost());
     }
 
-    private void sendData(Exchange<byte[]> exchange, byte[] data) {
+    private void sendData(InFlightRequest<byte[]> exchange, byte[] data) {
         RequestHeader request = exchange.request();
         if (session.dialect() == Dialect.SIMPLE) {
             byte[] head = replies.success(request);
@@ -422,17 +425,17 @@ final class Transmission implements BytePool.Holder {
         } else {
             new ReadReply(replies, outbox, request, data).send(exchange.cost());
         }
-        line.flushSoon();
+        connection.flushSoon();
     }
 
     private void send(byte[] reply, long cost) {
         outbox.addLast(reply, 0, reply.length, cost);
-        line.flushSoon();
+        connection.flushSoon();
     }
 
     private void drop(String reason) {
         ending = true;
         abandonUnread();
-        line.drop(reason);
+        connection.drop(reason);
     }
 }

@@ -24,18 +24,18 @@ import org.slf4j.LoggerFactory;
  * lives. Replies that become ready while the socket is being read go out together when it is empty;
  * others at the end of the loop's current round.
  */
-final class TransmissionHandler extends ChannelInboundHandlerAdapter implements Line {
+final class TransmissionHandler extends ChannelInboundHandlerAdapter implements ClientConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransmissionHandler.class);
 
     /**
      * What a client that has left is not answered in, it is not answered: takeovers are shorter.
      */
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(30);
+    private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(30);
 
     private final Channel channel;
     private final AttachedVolume volume;
-    private final Inflow inflow;
+    private final InputBuffer input;
     private final Outbox outbox;
     private final Transmission transmission;
     private final AccessRules.Client client;
@@ -45,35 +45,35 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private final ClientMetrics clients;
     private final BytePool pool;
     private final long stallNanos;
-    private final Contact contact;
+    private final ClientSocket socket;
     private final CloseProbe probe;
-    private final Duration lookEvery;
+    private final Duration checkInterval;
     private final Wakefulness wakefulness;
     private final Runnable onWaking = this::wake;
-    private Optional<Future<?>> looking = Optional.empty();
-    private Optional<LastWords> unheard = Optional.empty();
+    private Optional<Future<?>> socketCheck = Optional.empty();
+    private Optional<UnprocessedRequests> unprocessed = Optional.empty();
 
     /** What waits for the probe. */
     private Optional<Runnable> resend = Optional.empty();
 
-    private boolean heardAll;
+    private boolean inputClosed;
     private boolean detached;
     private boolean inRead;
     private boolean flushScheduled;
     private boolean pumpScheduled;
     private boolean stallScheduled;
-    private long rests;
+    private long throttles;
 
     TransmissionHandler(
             Channel channel,
             AccessRules.Client client,
             Session session,
             AttachedVolume volume,
-            Inflow inflow,
-            Service service) {
+            InputBuffer input,
+            ServerContext service) {
         this.channel = channel;
         this.volume = volume;
-        this.inflow = inflow;
+        this.input = input;
         this.client = client;
         this.rules = service.rules();
         this.session = session;
@@ -82,20 +82,20 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         NbdLimits limits = service.limits();
         this.pool = service.pool(volume.loop());
         this.stallNanos = limits.stallTime().toNanos();
-        this.contact = new Contact(channel, limits.silence());
-        this.probe = new CloseProbe(volume.loop(), contact, this::beginReply, this::probed);
-        this.lookEvery = Contact.interval(limits.silence());
+        this.socket = new ClientSocket(channel, limits.silence());
+        this.probe = new CloseProbe(volume.loop(), socket, this::beginReply, this::probed);
+        this.checkInterval = ClientSocket.interval(limits.silence());
         this.wakefulness = service.wakefulness(volume.loop());
         Window window =
                 new Window(limits.requests(), limits.connectionBytes(), pool, this::pumpSoon);
         this.outbox = new Outbox(channel, window, this::drain);
         FairShare share =
                 new FairShare(
-                        service.neighbours().enter(volume.info().name(), volume.loop()),
+                        service.activity().enter(volume.info().name(), volume.loop()),
                         this::pumpSoon);
         this.transmission =
                 new Transmission(
-                        session, volume, inflow, window, share, outbox, this, metrics, clients);
+                        session, volume, input, window, share, outbox, this, metrics, clients);
     }
 
     boolean serves(VolumeId id) {
@@ -119,32 +119,33 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         volume.onLost(() -> drop("volume '" + volume.info().name() + "' is served elsewhere"));
         volume.onRollCall(this::leaveIfClosed);
         volume.onResend(this::resendIfPresent);
-        volume.onRest(this::rest);
+        volume.onRest(this::throttle);
         wakefulness.onWaking(onWaking);
-        looking =
+        socketCheck =
                 Optional.of(
                         volume.loop()
                                 .scheduleWithFixedDelay(
-                                        this::look,
-                                        lookEvery.toNanos(),
-                                        lookEvery.toNanos(),
+                                        this::checkSocket,
+                                        checkInterval.toNanos(),
+                                        checkInterval.toNanos(),
                                         TimeUnit.NANOSECONDS));
-        heed(Farewell.FORBIDDEN); // they may have changed since the client chose
+        disconnectIfAffected(
+                DisconnectRequest.FORBIDDEN); // they may have changed since the client chose
         if (all) {
-            heardAll();
+            inputClosed();
         }
         pump();
     }
 
     /** A rest that began before ends earlier, in vain. */
-    private void rest(long nanos) {
-        long begun = ++rests;
-        transmission.rest();
+    private void throttle(long nanos) {
+        long begun = ++throttles;
+        transmission.throttle();
         var _ =
                 channel.eventLoop()
                         .schedule(
                                 () -> {
-                                    if (begun == rests) {
+                                    if (begun == throttles) {
                                         transmission.wake();
                                         pump();
                                     }
@@ -153,18 +154,18 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
                                 TimeUnit.NANOSECONDS);
     }
 
-    private void heed(Farewell farewell) {
-        if (!transmission.ending() && farewell.isMeantFor().test(this)) {
-            LOG.info("{} is closed: {}", channel, farewell.why());
+    private void disconnectIfAffected(DisconnectRequest request) {
+        if (!transmission.ending() && request.appliesTo().test(this)) {
+            LOG.info("{} is closed: {}", channel, request.why());
             transmission.end();
         }
     }
 
-    private void look() {
-        if (contact.outOfTouch()) {
-            leave("the client's machine no longer responds");
-        } else if (contact.broken()) {
-            leave("the connection is broken");
+    private void checkSocket() {
+        if (socket.unresponsive()) {
+            abort("the client's machine no longer responds");
+        } else if (socket.broken()) {
+            abort("the connection is broken");
         }
     }
 
@@ -173,10 +174,10 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
      * executed until all that it said is here, and tells.
      */
     private void wake() {
-        if (!heardAll && !transmission.ending() && contact.closedByClient()) {
+        if (!inputClosed && !transmission.ending() && socket.closedByClient()) {
             transmission.hold();
         } else {
-            probe.doubt(inflow);
+            probe.doubt(input);
         }
     }
 
@@ -202,8 +203,8 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private void probed() {
         if (detached || !channel.isActive()) {
             detach();
-        } else if (contact.broken()) {
-            leave("the client disconnected with requests in flight");
+        } else if (socket.broken()) {
+            abort("the client disconnected with requests in flight");
         } else {
             resend.ifPresent(this::resendIfPresent);
             pump();
@@ -216,52 +217,52 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
      * it.
      */
     private void leaveIfClosed() {
-        if (!transmission.ending() && contact.closedByClient()) {
-            unheard = Optional.of(transmission.unheard());
+        if (!transmission.ending() && socket.closedByClient()) {
+            unprocessed = Optional.of(transmission.unprocessed());
             detach();
-            if (heardAll) {
-                part(unheard.get());
+            if (inputClosed) {
+                finishClose(unprocessed.get());
             } else {
                 reading(true);
             }
         } else {
-            probe.doubt(inflow);
+            probe.doubt(input);
         }
     }
 
     /** The client has closed its side: it has left, unless it said so and awaits its answers. */
-    private void heardAll() {
-        heardAll = true;
-        if (unheard.isPresent()) {
-            part(unheard.get());
+    private void inputClosed() {
+        inputClosed = true;
+        if (unprocessed.isPresent()) {
+            finishClose(unprocessed.get());
         } else if (!transmission.ending()) {
-            LastWords words = transmission.unheard();
-            if (!words.disconnects()) {
+            UnprocessedRequests requests = transmission.unprocessed();
+            if (!requests.disconnects()) {
                 detach(); // it may be asking elsewhere by now
-                part(words);
+                finishClose(requests);
             }
-            transmission.goOn();
+            transmission.resume();
         }
     }
 
     /** Only a client that has all its answers sees an orderly end. */
-    private void part(LastWords words) {
-        if (words.unanswered()) {
-            leave("the client disconnected with requests in flight");
+    private void finishClose(UnprocessedRequests requests) {
+        if (requests.unanswered()) {
+            abort("the client disconnected with requests in flight");
             return;
         }
-        if (!words.disconnects()) {
+        if (!requests.disconnects()) {
             LOG.info("{} is closed: the client disconnected without NBD_CMD_DISC", channel);
         }
         closeWhenSent();
     }
 
     /** Executes nothing more of what the client has sent. */
-    private void leave(String why) {
+    private void abort(String why) {
         LOG.info("{} is closed: {}", channel, why);
         metrics.dropped();
         detach();
-        contact.cut();
+        socket.reset();
     }
 
     /** At once: a channel may take its time to close. */
@@ -269,7 +270,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         if (!detached) {
             detached = true;
             wakefulness.forget(onWaking);
-            looking.ifPresent(task -> task.cancel(false));
+            socketCheck.ifPresent(task -> task.cancel(false));
             transmission.close();
             volume.detach();
             clients.detached(client.address());
@@ -279,7 +280,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
                         channel.eventLoop()
                                 .schedule(
                                         transmission::forget,
-                                        LAST_ANSWERS.toNanos(),
+                                        ORPHAN_TIMEOUT.toNanos(),
                                         TimeUnit.NANOSECONDS);
             }
         }
@@ -289,12 +290,12 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf bytes = (ByteBuf) message;
         if (detached) {
-            unheard.ifPresent(words -> words.hear(bytes));
+            unprocessed.ifPresent(requests -> requests.scan(bytes));
             bytes.release();
             return;
         }
         inRead = true;
-        inflow.add(bytes);
+        input.add(bytes);
         pumpAwake();
     }
 
@@ -320,10 +321,10 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
             if (!detached) {
                 transmission.end();
             }
-        } else if (event instanceof Farewell farewell) {
-            heed(farewell);
+        } else if (event instanceof DisconnectRequest request) {
+            disconnectIfAffected(request);
         } else if (event instanceof ChannelInputShutdownEvent) {
-            heardAll();
+            inputClosed();
         } else {
             context.fireUserEventTriggered(event);
         }

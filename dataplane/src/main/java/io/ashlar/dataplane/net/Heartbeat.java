@@ -31,11 +31,11 @@ final class Heartbeat {
     /**
      * Does nothing until {@link #start}.
      *
-     * @param suffered silence of the peer
-     * @param mayRest whether a link without messages may beat less often
+     * @param timeout silence of the peer
+     * @param mayIdle whether a link without messages may beat less often
      */
-    Heartbeat(Duration suffered, boolean mayRest, Listener listener) {
-        this.pace = new LinkPace(suffered, mayRest, System.nanoTime());
+    Heartbeat(Duration timeout, boolean mayIdle, Listener listener) {
+        this.pace = new LinkPace(timeout, mayIdle, System.nanoTime());
         this.listener = listener;
     }
 
@@ -60,9 +60,9 @@ final class Heartbeat {
 
     private void beat() {
         long now = System.nanoTime();
-        boolean tooLong = pace.tooLong(now);
+        boolean timedOut = pace.timedOut(now);
         schedule();
-        if (tooLong) {
+        if (timedOut) {
             listener.silent(Duration.ofNanos(now - pace.heardAt()));
         } else {
             listener.beat();

@@ -85,8 +85,9 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         this.home = home;
         this.handler = handler;
         Buffers.useForLink(channel);
-        boolean mayRest = called.filter(peer -> peer.shard() != PeerTarget.PROBE).isPresent();
-        heartbeat = new Heartbeat(patience(endpoint.config()), mayRest, new Signs());
+        boolean mayIdle = called.filter(peer -> peer.shard() != PeerTarget.PROBE).isPresent();
+        heartbeat =
+                new Heartbeat(silenceTimeout(endpoint.config()), mayIdle, new HeartbeatListener());
         // A sign of life may wait behind megabytes on a slow network: that they go counts, too.
         outbox =
                 new Outbox(
@@ -97,7 +98,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /** The side that answers is the more patient one: it is the other that finds another way. */
-    private Duration patience(LinkConfig config) {
+    private Duration silenceTimeout(LinkConfig config) {
         return called.isPresent() ? config.silence() : Durations.times(config.silence(), 2, 1);
     }
 
@@ -187,7 +188,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     public void frame(FrameHeader header, BodyReader body) {
         framesRead++;
         if (header.type() == side.beat()) {
-            beaten(WireCodec.decode(header, body, (sign, _) -> sign.type()));
+            heartbeatReceived(WireCodec.decode(header, body, (frame, _) -> frame.type()));
         } else if (header.type() == FrameType.REFUSAL) {
             refused(WireCodec.decode(header, body, Refusal::decode));
         } else if (link.isPresent()) {
@@ -198,14 +199,14 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /** Who is asked whether it is there says so at once. */
-    private void beaten(FrameType sign) {
-        if (sign == FrameType.PING) {
-            sendSign(FrameType.PONG);
+    private void heartbeatReceived(FrameType frame) {
+        if (frame == FrameType.PING) {
+            sendHeartbeat(FrameType.PONG);
         }
     }
 
     /** Flushed at once: on a busy loop, the end of the turn lies behind all queued tasks. */
-    private void sendSign(FrameType type) {
+    private void sendHeartbeat(FrameType type) {
         writer.begin(type, 0, 0, 0, 0);
         outbox.add(writer);
         outbox.flushUnlessBusy();
@@ -352,11 +353,11 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         } else if (!(cause instanceof IOException)) {
             LOG.error("link with {} closed by a failure in its handler", this, cause);
         }
-        close(tls.orElseGet(() -> words(cause)));
+        close(tls.orElseGet(() -> describe(cause)));
     }
 
     /** Netty names the system call and the number of its error. */
-    private static String words(Throwable failure) {
+    private static String describe(Throwable failure) {
         return failure instanceof IOException
                 ? String.valueOf(failure.getMessage()).replaceFirst(".*error\\(-\\d+\\): ", "")
                 : failure.toString();
@@ -373,12 +374,12 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /** What this side does at a beat. */
-    private final class Signs implements Heartbeat.Listener {
+    private final class HeartbeatListener implements Heartbeat.Listener {
 
         @Override
         public void beat() {
             if (open && called.isPresent()) {
-                sendSign(FrameType.PING);
+                sendHeartbeat(FrameType.PING);
             }
         }
 

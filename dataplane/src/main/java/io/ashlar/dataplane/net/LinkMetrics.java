@@ -19,7 +19,7 @@ public final class LinkMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.dataplane.net");
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final int REMEMBERED = 64;
 
     private final MetricRegistry registry;
@@ -32,10 +32,10 @@ public final class LinkMetrics {
     private final Counter silent;
 
     /** Of the newest {@link #REMEMBERED} matters, when each was said. */
-    private final Map<String, Long> said = new LinkedHashMap<>();
+    private final Map<String, Long> loggedAt = new LinkedHashMap<>();
 
     private long lastWarning = System.nanoTime() - QUIET_NANOS;
-    private long unsaid;
+    private long suppressed;
 
     /** Registers {@code net.*}. */
     public LinkMetrics(MetricRegistry registry) {
@@ -77,38 +77,38 @@ public final class LinkMetrics {
     }
 
     /** A connection was refused or closed for what it said. */
-    void refused(Object who, ErrorCode code, String why) {
+    void refused(Object remote, ErrorCode code, String why) {
         registry.counter("net.links.refused." + code.name().toLowerCase(Locale.ROOT)).inc();
-        if (toBeSaid(host(who) + code + why, System.nanoTime())) {
-            LOG.warn("link with {} closed: {}: {}{}", who, code, why, others());
+        if (shouldLog(host(remote) + code + why, System.nanoTime())) {
+            LOG.warn("link with {} closed: {}: {}{}", remote, code, why, suppressedSuffix());
         }
     }
 
-    private synchronized boolean toBeSaid(String matter, long now) {
-        Long before = said.get(matter);
-        if (now - lastWarning < QUIET_NANOS || (before != null && now - before < AGAIN_NANOS)) {
-            unsaid++;
+    private synchronized boolean shouldLog(String key, long now) {
+        Long before = loggedAt.get(key);
+        if (now - lastWarning < QUIET_NANOS || (before != null && now - before < REPEAT_NANOS)) {
+            suppressed++;
             return false;
         }
         lastWarning = now;
-        said.remove(matter);
-        said.put(matter, now);
-        if (said.size() > REMEMBERED) {
-            said.remove(said.keySet().iterator().next());
+        loggedAt.remove(key);
+        loggedAt.put(key, now);
+        if (loggedAt.size() > REMEMBERED) {
+            loggedAt.remove(loggedAt.keySet().iterator().next());
         }
         return true;
     }
 
-    private synchronized String others() {
-        long count = unsaid;
-        unsaid = 0;
+    private synchronized String suppressedSuffix() {
+        long count = suppressed;
+        suppressed = 0;
         return count == 0 ? "" : " (" + count + " earlier warnings suppressed)";
     }
 
     /** The port of one who connects is another each time. */
-    private static String host(Object who) {
-        return who instanceof InetSocketAddress address
+    private static String host(Object remote) {
+        return remote instanceof InetSocketAddress address
                 ? address.getHostString()
-                : String.valueOf(who);
+                : String.valueOf(remote);
     }
 }

@@ -20,8 +20,8 @@ final class LinkPace {
     /** Without a message, before a rest. */
     static final int QUIET_BEATS = 40;
 
-    private final long sufferedNanos;
-    private final boolean mayRest;
+    private final long timeoutNanos;
+    private final boolean mayIdle;
     private long heardAt;
     private long beatAt;
     private long quietBeats;
@@ -29,11 +29,11 @@ final class LinkPace {
     /**
      * Begins as if the peer had just been heard.
      *
-     * @param mayRest whether each beat asks the peer for an answer
+     * @param mayIdle whether each beat asks the peer for an answer
      */
-    LinkPace(Duration suffered, boolean mayRest, long now) {
-        this.sufferedNanos = suffered.toNanos();
-        this.mayRest = mayRest;
+    LinkPace(Duration timeout, boolean mayIdle, long now) {
+        this.timeoutNanos = timeout.toNanos();
+        this.mayIdle = mayIdle;
         restart(now);
     }
 
@@ -58,31 +58,31 @@ final class LinkPace {
      *     heard
      */
     boolean used(boolean routine) {
-        boolean rested = rests();
+        boolean wasIdle = isIdle();
         quietBeats = routine ? Math.min(quietBeats, QUIET_BEATS - 1) : 0;
-        return rested;
+        return wasIdle;
     }
 
     /** A beat; returns whether the peer is to be given up. */
-    boolean tooLong(long now) {
-        boolean slept = now - beatAt > pauseNanos() + sufferedNanos / BEATS;
+    boolean timedOut(long now) {
+        boolean stalled = now - beatAt > pauseNanos() + timeoutNanos / BEATS;
         boolean heard = heardAt - beatAt > 0;
-        boolean rested = rests();
+        boolean wasIdle = isIdle();
         beatAt = now;
         if (heard) {
             quietBeats++;
-        } else if (rested) {
+        } else if (wasIdle) {
             quietBeats = 0; // the question may have left late: one more beat, and a short one
         }
-        return !rested && !slept && now - heardAt > sufferedNanos;
+        return !wasIdle && !stalled && now - heardAt > timeoutNanos;
     }
 
     /** Until the next beat. */
     long pauseNanos() {
-        return rests() ? sufferedNanos : sufferedNanos / BEATS;
+        return isIdle() ? timeoutNanos : timeoutNanos / BEATS;
     }
 
-    private boolean rests() {
-        return mayRest && quietBeats >= QUIET_BEATS;
+    private boolean isIdle() {
+        return mayIdle && quietBeats >= QUIET_BEATS;
     }
 }

@@ -17,14 +17,14 @@ public record LinkTls(SslContext accepting, SslContext connecting) {
     private static final long CLOSE_NOTIFY_MILLIS = 100;
 
     SslHandler accept(ByteBufAllocator memory) {
-        return hasty(accepting.newHandler(memory));
+        return withShortCloseTimeout(accepting.newHandler(memory));
     }
 
     SslHandler connect(ByteBufAllocator memory, HostPort peer) {
-        return hasty(connecting.newHandler(memory, peer.host(), peer.port()));
+        return withShortCloseTimeout(connecting.newHandler(memory, peer.host(), peer.port()));
     }
 
-    private static SslHandler hasty(SslHandler handler) {
+    private static SslHandler withShortCloseTimeout(SslHandler handler) {
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
         return handler;
     }

@@ -9,13 +9,13 @@ import io.netty.channel.EventLoop;
 /** A link after its hello. On its event loop only. */
 final class OpenLink<S> implements PeerLink<S> {
 
-    private final LinkChannel<S, ?> line;
+    private final LinkChannel<S, ?> owner;
     private final Channel channel;
     private final Hello theirs;
     private final int version;
 
-    OpenLink(LinkChannel<S, ?> line, Channel channel, Hello theirs, int version) {
-        this.line = line;
+    OpenLink(LinkChannel<S, ?> owner, Channel channel, Hello theirs, int version) {
+        this.owner = owner;
         this.channel = channel;
         this.theirs = theirs;
         this.version = version;
@@ -38,7 +38,7 @@ final class OpenLink<S> implements PeerLink<S> {
 
     @Override
     public void send(S message) {
-        line.send(message);
+        owner.send(message);
     }
 
     @Override
@@ -53,7 +53,7 @@ final class OpenLink<S> implements PeerLink<S> {
 
     @Override
     public void close(String reason) {
-        line.close(reason);
+        owner.close(reason);
     }
 
     @Override

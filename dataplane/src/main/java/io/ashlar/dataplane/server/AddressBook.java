@@ -27,7 +27,7 @@ final class AddressBook implements PeerDialer {
     private final Endpoint endpoint;
     private final Map<ServerId, HostPort> addresses = new HashMap<>();
     private List<ServerRow> known = List.of();
-    private final Set<Dialling> diallings = new LinkedHashSet<>();
+    private final Set<Dial> dials = new LinkedHashSet<>();
 
     AddressBook(Endpoint endpoint) {
         this.endpoint = endpoint;
@@ -39,9 +39,9 @@ final class AddressBook implements PeerDialer {
         for (ServerRow row : servers) {
             HostPort before = addresses.put(row.id(), row.peerAddress());
             if (!row.peerAddress().equals(before)) {
-                diallings.stream()
-                        .filter(dialling -> dialling.server.equals(row.id()))
-                        .forEach(dialling -> dialling.at(row.peerAddress()));
+                dials.stream()
+                        .filter(dial -> dial.server.equals(row.id()))
+                        .forEach(dial -> dial.at(row.peerAddress()));
             }
         }
     }
@@ -54,16 +54,16 @@ final class AddressBook implements PeerDialer {
     @Override
     public synchronized AutoCloseable dial(
             ServerId server, int shard, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler) {
-        Dialling dialling = new Dialling(server, shard, loop, handler);
-        diallings.add(dialling);
+        Dial dial = new Dial(server, shard, loop, handler);
+        dials.add(dial);
         HostPort address = addresses.get(server);
         if (address != null) {
-            dialling.at(address);
+            dial.at(address);
         } // else as soon as it is read
-        return dialling;
+        return dial;
     }
 
-    private final class Dialling implements AutoCloseable {
+    private final class Dial implements AutoCloseable {
 
         private final ServerId server;
         private final int shard;
@@ -71,8 +71,7 @@ final class AddressBook implements PeerDialer {
         private final LinkHandler<ToPeer, FromPeer> handler;
         private @Nullable PeerConnector connector;
 
-        Dialling(
-                ServerId server, int shard, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler) {
+        Dial(ServerId server, int shard, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler) {
             this.server = server;
             this.shard = shard;
             this.loop = loop;
@@ -92,7 +91,7 @@ final class AddressBook implements PeerDialer {
         @Override
         public void close() {
             synchronized (AddressBook.this) {
-                diallings.remove(this);
+                dials.remove(this);
                 if (connector != null) {
                     connector.close();
                 }

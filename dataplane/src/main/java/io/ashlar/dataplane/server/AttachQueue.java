@@ -18,22 +18,22 @@ final class AttachQueue {
     /**
      * Then a client goes without places: the queue must not grow while clients give up and return.
      */
-    private static final int MOST_TURNS_WAITED = 30;
+    private static final int MAX_TURNS_WAITED = 30;
 
     /** The same if nobody was attached for so long: those ahead are stuck, and take no time. */
-    private static final int MOST_TURNS_STUCK = 5;
+    private static final int MAX_TURNS_STUCK = 5;
 
-    private record Waiting(long since, int places, Consumer<Runnable> attach) {}
+    private record Waiting(long since, int permits, Consumer<Runnable> attach) {}
 
-    private final int places;
+    private final int permits;
     private final Duration turn;
     private final Queue<Waiting> waiting = new ArrayDeque<>();
     private int taken;
     private volatile long attachedAt = System.nanoTime();
 
     /** With so many places, each kept for a turn at most. */
-    AttachQueue(int places, Duration turn) {
-        this.places = places;
+    AttachQueue(int permits, Duration turn) {
+        this.permits = permits;
         this.turn = turn;
     }
 
@@ -48,7 +48,7 @@ final class AttachQueue {
                     new Waiting(
                             System.nanoTime(),
                             weight,
-                            leave -> attach.accept(leaving(leave, reply))));
+                            release -> attach.accept(releasing(release, reply))));
         }
         admit();
     }
@@ -56,48 +56,48 @@ final class AttachQueue {
     private void admit() {
         for (var next = next(); next.isPresent(); next = next()) {
             Waiting client = next.get();
-            CompletableFuture<Boolean> over = new CompletableFuture<>();
+            CompletableFuture<Boolean> finished = new CompletableFuture<>();
             var _ =
-                    over.completeOnTimeout(true, turn.toNanos(), TimeUnit.NANOSECONDS)
-                            .thenRunAsync(() -> left(client), Thread::startVirtualThread);
-            client.attach().accept(() -> over.complete(true));
+                    finished.completeOnTimeout(true, turn.toNanos(), TimeUnit.NANOSECONDS)
+                            .thenRunAsync(() -> released(client), Thread::startVirtualThread);
+            client.attach().accept(() -> finished.complete(true));
         }
     }
 
     private synchronized Optional<Waiting> next() {
-        if (waiting.isEmpty() || (taken >= places && !overdue(waiting.element()))) {
+        if (waiting.isEmpty() || (taken >= permits && !overdue(waiting.element()))) {
             return Optional.empty();
         }
-        taken += waiting.element().places();
+        taken += waiting.element().permits();
         return Optional.of(waiting.remove());
     }
 
     private boolean overdue(Waiting client) {
         long waited = turnsSince(client.since());
-        return waited >= MOST_TURNS_WAITED
-                || Math.min(waited, turnsSince(attachedAt)) >= MOST_TURNS_STUCK;
+        return waited >= MAX_TURNS_WAITED
+                || Math.min(waited, turnsSince(attachedAt)) >= MAX_TURNS_STUCK;
     }
 
     private long turnsSince(long then) {
         return (System.nanoTime() - then) / turn.toNanos();
     }
 
-    private void left(Waiting client) {
+    private void released(Waiting client) {
         synchronized (this) {
-            taken -= client.places();
+            taken -= client.permits();
         }
         admit();
     }
 
-    private <T> Reply<T> leaving(Runnable leave, Reply<T> reply) {
+    private <T> Reply<T> releasing(Runnable release, Reply<T> reply) {
         return Reply.of(
                 result -> {
                     attachedAt = System.nanoTime();
-                    leave.run();
+                    release.run();
                     reply.done(result);
                 },
                 (code, message) -> {
-                    leave.run();
+                    release.run();
                     reply.failed(code, message);
                 });
     }

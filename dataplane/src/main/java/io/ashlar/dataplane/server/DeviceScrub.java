@@ -32,8 +32,8 @@ final class DeviceScrub {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceScrub.class);
     private static final int MAX_KNOWN_BAD = 256;
     private static final int STEPS_BETWEEN_CHECKS = 8;
-    private static final int STEPS_BETWEEN_NOTES = 40;
-    private static final long ANSWER_SECONDS = 30;
+    private static final int STEPS_BETWEEN_SAVES = 40;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private static final long PAGE_BYTES = (long) Blocks.PER_PAGE << Blocks.SHIFT;
 
@@ -42,16 +42,16 @@ final class DeviceScrub {
 
     private final LogStore store;
     private final ScrubFile file;
-    private final long bytesAStep;
+    private final long bytesPerStep;
     private final long pauseMillis;
     private final ScrubReports reports;
     private final ScrubMetrics metrics;
-    private final LinkedHashSet<Place> known = new LinkedHashSet<>();
+    private final LinkedHashSet<PageRef> knownBad = new LinkedHashSet<>();
     private Progress progress;
     private long steps;
-    private boolean noted;
+    private boolean logged;
 
-    private record Place(MirrorId mirror, VolumeId volume, int page) {}
+    private record PageRef(MirrorId mirror, VolumeId volume, int page) {}
 
     /** What came of looking at a page. */
     private record Verdict(long bytes, int bad) {
@@ -64,13 +64,13 @@ final class DeviceScrub {
     DeviceScrub(
             LogStore store,
             ScrubFile file,
-            ServerConfig.Scrub pace,
+            ServerConfig.Scrub settings,
             ScrubReports reports,
             ScrubMetrics metrics) {
         this.store = store;
         this.file = file;
-        this.bytesAStep = Math.max(1, pace.bytesPerSecond() * STEP.toMillis() / 1000);
-        this.pauseMillis = pace.pause().toMillis();
+        this.bytesPerStep = Math.max(1, settings.bytesPerSecond() * STEP.toMillis() / 1000);
+        this.pauseMillis = settings.pause().toMillis();
         this.reports = reports;
         this.metrics = metrics;
         this.progress = file.read(System.currentTimeMillis());
@@ -83,11 +83,11 @@ final class DeviceScrub {
             return;
         }
         steps++;
-        long left = bytesAStep;
+        long left = bytesPerStep;
         if (steps % STEPS_BETWEEN_CHECKS == 0) {
             left -= checkKnown(left);
         }
-        if (restsFor(Duration.ZERO)) {
+        if (pausedFor(Duration.ZERO)) {
             return;
         }
         Optional<List<StoredMirror>> answered = mirrors();
@@ -104,17 +104,17 @@ final class DeviceScrub {
             }
             left -= page(next.get());
         }
-        if (steps % STEPS_BETWEEN_NOTES == 0) {
+        if (steps % STEPS_BETWEEN_SAVES == 0) {
             file.write(progress);
         }
     }
 
     /** False if the steps that a resting chore leaves out would do nothing. */
     boolean hasWork() {
-        return !known.isEmpty() || !restsFor(Chores.REST);
+        return !knownBad.isEmpty() || !pausedFor(PeriodicTasks.IDLE_INTERVAL);
     }
 
-    private boolean restsFor(Duration more) {
+    private boolean pausedFor(Duration more) {
         long since = System.currentTimeMillis() - progress.ended();
         return since >= 0 && since + more.toMillis() < pauseMillis; // clocks are set back
     }
@@ -122,7 +122,8 @@ final class DeviceScrub {
     private Optional<List<StoredMirror>> mirrors() {
         CompletableFuture<Optional<List<StoredMirror>>> mirrors = new CompletableFuture<>();
         store.mirrors(found -> mirrors.complete(Optional.of(found)));
-        return mirrors.completeOnTimeout(Optional.empty(), ANSWER_SECONDS, TimeUnit.SECONDS).join();
+        return mirrors.completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 
     /** Looks at the next page; returns its cost and moves on. */
@@ -136,9 +137,9 @@ final class DeviceScrub {
             return 0;
         }
         MirrorLabel label = mirror.label();
-        Place place = new Place(mirror.id(), label.volume(), page);
-        Verdict verdict = verify(place);
-        if (verdict.bad > 0 && known.size() < MAX_KNOWN_BAD && known.add(place)) {
+        PageRef ref = new PageRef(mirror.id(), label.volume(), page);
+        Verdict verdict = verify(ref);
+        if (verdict.bad > 0 && knownBad.size() < MAX_KNOWN_BAD && knownBad.add(ref)) {
             LOG.warn(
                     "device {}: scrub found {} bad blocks of mirror {} of volume {} in page {}",
                     store.device(),
@@ -153,11 +154,11 @@ final class DeviceScrub {
     }
 
     /** Reads a page and tells of what is bad in it. */
-    private Verdict verify(Place place) {
-        return switch (ask(place.mirror, new StoreRequest.Verify(place.page))) {
+    private Verdict verify(PageRef ref) {
+        return switch (ask(ref.mirror, new StoreRequest.Verify(ref.page))) {
             case StoreAnswer.Verified(long bytes) -> verdict(bytes, 0);
             case StoreAnswer.Corrupt found -> {
-                reports.bad(place.mirror, place.volume, found);
+                reports.bad(ref.mirror, ref.volume, found);
                 yield verdict(PAGE_BYTES, found.bad().length);
             }
             default -> verdict(0, 0); // dropped, or the device failed
@@ -187,15 +188,15 @@ final class DeviceScrub {
     }
 
     /** Brings up again what is still bad and forgets the rest, in turn; returns what it cost. */
-    private long checkKnown(long most) {
+    private long checkKnown(long budget) {
         long cost = 0;
-        for (Place place : List.copyOf(known)) {
-            if (cost < most) {
-                known.remove(place);
-                Verdict verdict = verify(place);
+        for (PageRef ref : List.copyOf(knownBad)) {
+            if (cost < budget) {
+                knownBad.remove(ref);
+                Verdict verdict = verify(ref);
                 cost += verdict.cost();
                 if (verdict.bad > 0) {
-                    known.add(place);
+                    knownBad.add(ref);
                 }
             }
         }
@@ -205,8 +206,8 @@ final class DeviceScrub {
     private void endRound() {
         long now = System.currentTimeMillis();
         metrics.round(now);
-        if (progress.bytes() > 0 || !noted) {
-            noted = true;
+        if (progress.bytes() > 0 || !logged) {
+            logged = true;
             LOG.info(
                     "device {}: scrubbed {} in {} s, {} bad blocks",
                     store.device(),

@@ -92,7 +92,7 @@ final class FlushReports {
     synchronized Duration pause(Runnable onFlush) {
         wake = onFlush;
         return pending.isEmpty()
-                ? Chores.REST
+                ? PeriodicTasks.IDLE_INTERVAL
                 : Duration.ofNanos(Math.max(0, notBefore - clock.getAsLong()));
     }
 }

@@ -32,7 +32,7 @@ final class KnownDevices {
     private static final String FILE = "devices.properties";
 
     /** Before a directory; no directory begins so. */
-    private static final String APART = "apart:";
+    private static final String SEPARATE = "apart:";
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownDevices.class);
 
@@ -50,7 +50,9 @@ final class KnownDevices {
             LOG.debug("{} does not exist yet", file);
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "{} cannot be read, and will be rebuilt from the devices: {}", file, Reason.of(e));
+                    "{} cannot be read, and will be rebuilt from the devices: {}",
+                    file,
+                    Reason.of(e));
         }
     }
 
@@ -64,9 +66,9 @@ final class KnownDevices {
             return Optional.empty();
         }
         Path mount = mountPoint(directory);
-        boolean sunk = known.containsKey(APART + directory) && !isApart(mount);
+        boolean lostItsDisk = known.containsKey(SEPARATE + directory) && !isSeparate(mount);
         // A device that is there is used, whichever it is: only an empty folder is taken for a gap.
-        if ((mount.equals(was.get().mount) && !sunk)
+        if ((mount.equals(was.get().mount) && !lostItsDisk)
                 || DeviceFormat.identity(directory).isPresent()) {
             return Optional.empty();
         }
@@ -80,7 +82,7 @@ final class KnownDevices {
                         .formatted(was.get().device, directory, was.get().mount, mount, directory));
     }
 
-    private boolean isApart(Path mount) throws IOException {
+    private boolean isSeparate(Path mount) throws IOException {
         return !fileSystem(mount).equals(fileSystem(mountPoint(file)));
     }
 
@@ -104,9 +106,9 @@ final class KnownDevices {
             String now = device + " " + mount;
             boolean changed = !now.equals(known.setProperty(directory.toString(), now));
             changed |=
-                    isApart(mount)
-                            ? known.setProperty(APART + directory, "") == null
-                            : known.remove(APART + directory) != null;
+                    isSeparate(mount)
+                            ? known.setProperty(SEPARATE + directory, "") == null
+                            : known.remove(SEPARATE + directory) != null;
             if (changed) {
                 StringWriter text = new StringWriter();
                 known.store(text, "Where this server's devices are: DIRECTORY=DEVICE MOUNT-POINT");

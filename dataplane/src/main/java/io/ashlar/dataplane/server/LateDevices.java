@@ -51,7 +51,7 @@ final class LateDevices {
 
     /**
      * Takes in devices that are open and registered. What fails now is tried again by {@link
-     * #look}.
+     * #poll}.
      */
     void admit(List<LogStore> open) {
         registered.addAll(open);
@@ -62,7 +62,7 @@ final class LateDevices {
         }
     }
 
-    /** Whether {@link #look} has work. */
+    /** Whether {@link #poll} has work. */
     boolean awaitsAny() {
         return !unregistered.isEmpty()
                 || !registered.isEmpty()
@@ -75,7 +75,7 @@ final class LateDevices {
      *
      * @throws StorageException {@code UNAVAILABLE} if the metadata group does not answer
      */
-    void look() {
+    void poll() {
         unregistered.addAll(devices.openLate(System.nanoTime()));
         while (!unregistered.isEmpty()) {
             LogStore store = unregistered.getFirst();

@@ -41,7 +41,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
 
     private final MetadataClient client;
     private final Holder self;
-    private final Proposals proposals;
+    private final MemberChangeBatcher proposals;
     private final FlushReports flushes;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final SharedRequests<Command, Answer> commands =
@@ -56,7 +56,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
         this.client = client;
         this.self = self;
         this.flushes = new FlushReports(client, System::nanoTime);
-        this.proposals = new Proposals(command -> untilAnswered(command));
+        this.proposals = new MemberChangeBatcher(command -> untilAnswered(command));
     }
 
     @Override
@@ -156,11 +156,11 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
         return untilAnswered(() -> client.submit(command));
     }
 
-    private Answer untilAnswered(Supplier<Answer> question) {
+    private Answer untilAnswered(Supplier<Answer> request) {
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
             try {
-                Answer answer = question.get();
+                Answer answer = request.get();
                 outage.set(false);
                 return answer;
             } catch (StorageException e) {

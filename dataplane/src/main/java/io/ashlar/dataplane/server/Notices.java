@@ -58,11 +58,11 @@ final class Notices {
         /**
          * Asks unless the last answer still holds.
          *
-         * @param question says whether it was answered
+         * @param query says whether it was answered
          */
-        void ifChanged(BooleanSupplier question) {
+        void ifChanged(BooleanSupplier query) {
             Optional<Long> now = last.map(number::applyAsLong); // before: the answer is no older
-            if (differs(now) && question.getAsBoolean()) {
+            if (differs(now) && query.getAsBoolean()) {
                 answeredAt = now;
             }
         }

@@ -41,7 +41,7 @@ final class OpenDevices implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenDevices.class);
 
     /** Replaying a log after a power cut takes seconds. */
-    private static final Duration OPENING = Duration.ofMinutes(1);
+    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterId cluster;
     private final LogOptions options;
@@ -66,7 +66,7 @@ final class OpenDevices implements AutoCloseable {
             ClusterId cluster,
             LogOptions options,
             KnownDevices known) {
-        this(devices, cluster, options, known, OPENING);
+        this(devices, cluster, options, known, OPEN_TIMEOUT);
     }
 
     /** The same with another time after which a device that does not open is late. */
@@ -75,19 +75,19 @@ final class OpenDevices implements AutoCloseable {
             ClusterId cluster,
             LogOptions options,
             KnownDevices known,
-            Duration patience) {
+            Duration openTimeout) {
         this.cluster = cluster;
         this.options = options;
         this.known = known;
         List<Opening> openings = new ArrayList<>();
         try {
             for (ServerConfig.OneDevice device : devices) {
-                look(device, devices.size() == 1).ifPresent(openings::add);
+                startOpening(device, devices.size() == 1).ifPresent(openings::add);
             }
             // One that hangs must not keep the others from their volumes.
-            long deadline = System.nanoTime() + patience.toNanos();
+            long deadline = System.nanoTime() + openTimeout.toNanos();
             for (Opening opening : openings) {
-                if (devices.size() > 1 && !opening.overBy(deadline)) {
+                if (devices.size() > 1 && !opening.finishesBy(deadline)) {
                     LOG.error(
                             "continuing without device {}, which did not open in time; it will be used once it opens",
                             path(opening.device));
@@ -106,7 +106,7 @@ final class OpenDevices implements AutoCloseable {
         }
     }
 
-    private Optional<Opening> look(ServerConfig.OneDevice device, boolean only) {
+    private Optional<Opening> startOpening(ServerConfig.OneDevice device, boolean only) {
         try {
             Optional<String> why = missing(device);
             if (why.isEmpty()) {
@@ -115,7 +115,7 @@ final class OpenDevices implements AutoCloseable {
             LOG.error("{}", why.get());
             missing.add(new Missing(device, retries(), Optional.empty()));
         } catch (StorageException e) {
-            goOnWithout(e, only);
+            continueWithout(e, only);
         }
         return Optional.empty();
     }
@@ -124,11 +124,11 @@ final class OpenDevices implements AutoCloseable {
         try {
             opened(new Missing(opening.device, retries(), Optional.empty()), opening.result());
         } catch (StorageException e) {
-            goOnWithout(e, only);
+            continueWithout(e, only);
         }
     }
 
-    private static void goOnWithout(StorageException why, boolean only) {
+    private static void continueWithout(StorageException why, boolean only) {
         if (!lost(why) || only) {
             throw why;
         }
@@ -153,7 +153,7 @@ final class OpenDevices implements AutoCloseable {
                                             .start(task));
         }
 
-        boolean overBy(long deadline) {
+        boolean finishesBy(long deadline) {
             return store.handle((_, _) -> true)
                     .completeOnTimeout(false, deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .join();
@@ -226,7 +226,7 @@ final class OpenDevices implements AutoCloseable {
         for (Missing one : List.copyOf(missing)) {
             Optional<Opening> opening = one.opening;
             try {
-                if (opening.isPresent() ? opening.get().store.isDone() : isHere(one, now)) {
+                if (opening.isPresent() ? opening.get().store.isDone() : isAvailable(one, now)) {
                     LogStore store =
                             opening.isPresent() ? opening.get().result() : open(one.device);
                     found.add(opened(one, store));
@@ -250,7 +250,7 @@ final class OpenDevices implements AutoCloseable {
         return !missing.isEmpty();
     }
 
-    private boolean isHere(Missing one, long now) {
+    private boolean isAvailable(Missing one, long now) {
         return one.retries.ready(now) && missing(one.device).isEmpty();
     }
 

@@ -17,8 +17,8 @@ final class Reconnections {
     private static final int REMEMBERED = 1024;
 
     private final Consumer<VolumeId> reconnect;
-    private final SequencedSet<Long> heeded = new LinkedHashSet<>();
-    private List<Long> told = List.of();
+    private final SequencedSet<Long> handled = new LinkedHashSet<>();
+    private List<Long> outstanding = List.of();
 
     /** Calls {@code reconnect} for a volume whose clients are to connect anew. */
     Reconnections(Consumer<VolumeId> reconnect) {
@@ -28,18 +28,18 @@ final class Reconnections {
     /** What the answer to a heartbeat says. */
     void heard(List<Answer.Reconnect> wanted) {
         for (Answer.Reconnect one : wanted) {
-            if (heeded.add(one.number())) {
+            if (handled.add(one.number())) {
                 reconnect.accept(one.volume());
             }
         }
-        told = wanted.stream().map(Answer.Reconnect::number).toList();
-        while (heeded.size() > REMEMBERED) {
-            heeded.removeFirst();
+        outstanding = wanted.stream().map(Answer.Reconnect::number).toList();
+        while (handled.size() > REMEMBERED) {
+            handled.removeFirst();
         }
     }
 
     /** Requests that were heeded and that the group still waits for. */
     List<Long> done() {
-        return told;
+        return outstanding;
     }
 }

@@ -26,9 +26,9 @@ final class Registration {
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
 
     /** Several terms of a session. */
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final MetadataClient client;
     private final ClusterId cluster;
@@ -57,18 +57,18 @@ final class Registration {
 
     /** The name or the address may still belong to a process whose session has yet to expire. */
     private void registerInTime() {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + REGISTER_TIMEOUT.toNanos();
         while (true) {
             try {
                 register();
                 return;
             } catch (StorageException e) {
-                boolean mayPass = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.HELD;
-                if (!mayPass || System.nanoTime() - deadline > 0) {
+                boolean retryable = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.HELD;
+                if (!retryable || System.nanoTime() - deadline > 0) {
                     throw e;
                 }
                 LOG.debug("not registered yet", e);
-                LockSupport.parkNanos(PAUSE.toNanos());
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
             }
         }
     }
@@ -119,7 +119,7 @@ final class Registration {
         Answer answer =
                 client.ask(new Query.Heartbeat(register.server(), register.nonce(), report));
         if (answer instanceof Answer.Heard heard) {
-            heed(heard.warning());
+            logWarning(heard.warning());
             heard.handovers().forEach(handOver);
             reconnect.accept(heard.reconnects());
             if (!heard.snapshots().isEmpty()) {
@@ -137,7 +137,7 @@ final class Registration {
     }
 
     /** Says once what the group finds wrong with this server, and once that it is over. */
-    private void heed(String warning) {
+    private void logWarning(String warning) {
         if (warned == warning.isEmpty()) {
             warned = !warning.isEmpty();
             if (warned) {

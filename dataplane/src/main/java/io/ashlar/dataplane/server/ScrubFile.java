@@ -70,7 +70,10 @@ final class ScrubFile {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            LOG.warn("scrub progress {} cannot be read; the scrub restarts from the beginning", file, e);
+            LOG.warn(
+                    "scrub progress {} cannot be read; the scrub restarts from the beginning",
+                    file,
+                    e);
             return Optional.empty();
         }
     }

@@ -113,7 +113,8 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
         if (!Files.exists(file)) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    directory + " is not a server's directory: use the path of the server's --dir option");
+                    directory
+                            + " is not a server's directory: use the path of the server's --dir option");
         }
         try {
             return load(file);

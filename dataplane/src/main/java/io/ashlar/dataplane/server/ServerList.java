@@ -19,7 +19,8 @@ final class ServerList {
         return switch (client.ask(new Query.ListServers())) {
             case Answer.Servers found -> found;
             case Answer.Rejected no -> throw new StorageException(no.code(), no.message());
-            case Answer other -> throw new IllegalStateException("unexpected answer to ListServers: " + other);
+            case Answer other ->
+                    throw new IllegalStateException("unexpected answer to ListServers: " + other);
         };
     }
 }

@@ -24,14 +24,14 @@ import java.util.function.Supplier;
  */
 final class ServerMetrics {
 
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
     private final List<Shard> shards;
-    private final LoopSurvey<ShardReading> loops;
+    private final LoopPoller<ShardReading> loops;
     private final Metrics metrics;
     private final Supplier<Map<String, ClientTotals>> clients;
     private final VolumeRates rates = new VolumeRates();
-    private final List<DeviceWatch> devices = new CopyOnWriteArrayList<>();
+    private final List<DeviceMonitor> devices = new CopyOnWriteArrayList<>();
     private final Instances<VolumeReading> volumes;
     private final Instances<PeerReading> peers;
 
@@ -41,14 +41,14 @@ final class ServerMetrics {
         this.clients = clients;
         this.metrics = metrics;
         this.loops =
-                new LoopSurvey<>(
+                new LoopPoller<>(
                         () ->
                                 shards.stream()
                                         .map(shard ->
                                                 CompletableFuture.supplyAsync(
                                                         shard::reading, shard.loop()))
                                         .toList(),
-                        PATIENCE);
+                        POLL_TIMEOUT);
         this.volumes = new Instances<>(metrics, "volume", VolumeReading.class);
         this.peers = new Instances<>(metrics, "peer", PeerReading.class);
         for (int i = 0; i < shards.size(); i++) {
@@ -57,7 +57,7 @@ final class ServerMetrics {
     }
 
     /** Shows one more device; its disk may have been mounted late. */
-    void add(DeviceWatch device) {
+    void add(DeviceMonitor device) {
         devices.add(device);
         metrics.show("device", device.name(), DeviceReading.class, device::reading);
     }
@@ -73,8 +73,8 @@ final class ServerMetrics {
     }
 
     /** Polls the devices and the event loops. */
-    void look() {
-        devices.forEach(DeviceWatch::look);
+    void poll() {
+        devices.forEach(DeviceMonitor::poll);
         loops.read().ifPresent(this::show);
     }
 
@@ -89,7 +89,7 @@ final class ServerMetrics {
         volumes.update(coordinated);
         Map<String, Long> left = new HashMap<>();
         coordinated.forEach((volume, reading) -> left.put(volume, reading.resyncLeftBytes()));
-        rates.look(clients.get(), left, System.nanoTime());
+        rates.poll(clients.get(), left, System.nanoTime());
         peers.update(needed);
     }
 }

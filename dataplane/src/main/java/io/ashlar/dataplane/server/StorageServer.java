@@ -64,13 +64,13 @@ public final class StorageServer implements AutoCloseable {
     private static final Duration HEARTBEAT = Duration.ofMillis(400);
     private static final Duration READ_ADDRESSES = Duration.ofSeconds(1);
     private static final Duration CHECK_REACH = Duration.ofSeconds(1);
-    private static final Duration CARE = Duration.ofSeconds(1);
+    private static final Duration MAINTENANCE = Duration.ofSeconds(1);
     private static final Duration REPORT_DEVICES = Duration.ofSeconds(1);
     private static final Duration READ_METRICS = Duration.ofSeconds(1);
     private static final Duration FIND_DEVICES = Duration.ofSeconds(1);
     private static final Duration DROP_UNPLACED = Duration.ofSeconds(5);
 
-    private static final Duration FORMING = Duration.ofSeconds(30);
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageServer.class);
@@ -114,7 +114,7 @@ public final class StorageServer implements AutoCloseable {
                         new LinkMetrics(metrics.registry()));
         AddressBook addresses = new AddressBook(endpoint);
         MetadataControl control = closing(new MetadataControl(client, self));
-        NoteMetrics notes = new NoteMetrics(metrics.registry());
+        CoordinatorMetrics notes = new CoordinatorMetrics(metrics.registry());
         CopyShare copies = new CopyShare(config.resyncBytesPerSecond());
         Local local =
                 new Local(
@@ -179,8 +179,8 @@ public final class StorageServer implements AutoCloseable {
                         dial);
 
         Notices notices = new Notices();
-        Upkeep upkeep =
-                new Upkeep(
+        Maintenance maintenance =
+                new Maintenance(
                         config.server(),
                         client,
                         shards,
@@ -188,35 +188,36 @@ public final class StorageServer implements AutoCloseable {
                         addresses,
                         devices.stores(),
                         notices);
-        upkeep.readAddresses();
-        ReachCheck reach = closing(new ReachCheck(config.server(), dial::apply));
-        ServerMetrics shown = new ServerMetrics(metrics, shards, nbd::totals);
+        maintenance.readAddresses();
+        ReachabilityCheck reach = closing(new ReachabilityCheck(config.server(), dial::apply));
+        ServerMetrics serverMetrics = new ServerMetrics(metrics, shards, nbd::totals);
         Reconnections reconnections = new Reconnections(nbd::reconnect);
 
-        Chores chores = closing(new Chores());
-        Runnable followPlans = chores.every(CARE, "plans", upkeep::followPlans);
+        PeriodicTasks tasks = closing(new PeriodicTasks());
+        Runnable followPlans = tasks.every(MAINTENANCE, "plans", maintenance::followPlans);
         notices.onChange(Notice::work, followPlans);
         notices.onChange(
                 Notice::work,
-                chores.whileNeeded(CARE, notices::work, "care", upkeep::careForNeglected));
+                tasks.whileNeeded(
+                        MAINTENANCE, notices::work, "care", maintenance::takeOverUncoordinated));
         notices.onChange(
                 Notice::servers,
-                chores.whileNeeded(
+                tasks.whileNeeded(
                         READ_ADDRESSES,
-                        upkeep::lacksAddresses,
+                        maintenance::lacksAddresses,
                         "addresses",
-                        upkeep::readAddresses));
+                        maintenance::readAddresses));
         Supplier<ServerReport> report =
                 () ->
                         new ServerReport(
                                 Version.CURRENT,
                                 reach.unreached(System.nanoTime()),
-                                shown.space(),
+                                serverMetrics.space(),
                                 reconnections.done(),
-                                shown.use(),
+                                serverMetrics.use(),
                                 ServerReport.ABILITIES,
                                 config.security().keys().ids());
-        chores.paced(
+        tasks.withDelay(
                 HEARTBEAT,
                 _ -> HEARTBEAT,
                 "heartbeat",
@@ -228,7 +229,7 @@ public final class StorageServer implements AutoCloseable {
                                                 handover -> handOver(placements, handover),
                                                 reconnections::heard,
                                                 followPlans))));
-        chores.paced(
+        tasks.withDelay(
                 FlushReports.INTERVAL,
                 control.flushes()::pause,
                 "flushes",
@@ -236,16 +237,16 @@ public final class StorageServer implements AutoCloseable {
         MirrorRollbackCheck rollbackCheck =
                 new MirrorRollbackCheck(rollbacks, placements, hosted, devices::directory, notices);
         Runnable checkRollbacks =
-                chores.whileNeeded(
+                tasks.whileNeeded(
                         MirrorRollbackCheck.INTERVAL,
                         rollbackCheck::due,
                         "rollbacks",
                         rollbackCheck::run);
         notices.onChange(Notice::servers, checkRollbacks);
-        chores.every(CHECK_REACH, "reach", () -> reach.look(addresses.known(), System.nanoTime()));
-        chores.every(DROP_UNPLACED, "drop", upkeep::dropUnplaced);
-        chores.every(REPORT_DEVICES, "devices", upkeep::reportFailedDevices);
-        chores.every(READ_METRICS, "metrics", shown::look);
+        tasks.every(CHECK_REACH, "reach", () -> reach.poll(addresses.known(), System.nanoTime()));
+        tasks.every(DROP_UNPLACED, "drop", maintenance::dropUnplaced);
+        tasks.every(REPORT_DEVICES, "devices", maintenance::reportFailedDevices);
+        tasks.every(READ_METRICS, "metrics", serverMetrics::poll);
         ScrubReports reports = new ScrubReports(client, placements);
         LateDevices late =
                 admission.admitOthers(
@@ -253,17 +254,17 @@ public final class StorageServer implements AutoCloseable {
                         placements,
                         store -> {
                             Path directory = devices.directory(store);
-                            shown.add(
+                            serverMetrics.add(
                                     scrub(
                                             config.scrub(),
                                             store,
                                             directory,
                                             reports,
                                             metrics,
-                                            chores));
+                                            tasks));
                             checkRollbacks.run();
                         });
-        chores.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::look);
+        tasks.whileNeeded(FIND_DEVICES, late::awaitsAny, "missing devices", late::poll);
     }
 
     /**
@@ -290,7 +291,7 @@ public final class StorageServer implements AutoCloseable {
 
     /** A group that was started a moment ago needs a leader first. */
     private static ClusterId clusterOf(MetadataClient client) {
-        long deadline = System.nanoTime() + FORMING.toNanos();
+        long deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
         while (true) {
             switch (client.ask(new Query.ShowStatus(true))) {
                 case Answer.Status status -> {
@@ -303,7 +304,9 @@ public final class StorageServer implements AutoCloseable {
                     }
                     LockSupport.parkNanos(POLL.toNanos());
                 }
-                case Answer other -> throw new IllegalStateException("unexpected answer to ShowStatus: " + other);
+                case Answer other ->
+                        throw new IllegalStateException(
+                                "unexpected answer to ShowStatus: " + other);
             }
         }
     }
@@ -367,21 +370,21 @@ public final class StorageServer implements AutoCloseable {
         return part;
     }
 
-    private static DeviceWatch scrub(
-            ServerConfig.Scrub pace,
+    private static DeviceMonitor scrub(
+            ServerConfig.Scrub settings,
             LogStore store,
             Path directory,
             ScrubReports reports,
             Metrics metrics,
-            Chores chores) {
+            PeriodicTasks tasks) {
         ScrubMetrics counted = new ScrubMetrics(metrics.registry());
-        if (pace.bytesPerSecond() > 0) {
+        if (settings.bytesPerSecond() > 0) {
             DeviceScrub scrub =
-                    new DeviceScrub(store, new ScrubFile(directory), pace, reports, counted);
-            chores.whileNeeded(
+                    new DeviceScrub(store, new ScrubFile(directory), settings, reports, counted);
+            tasks.whileNeeded(
                     DeviceScrub.STEP, scrub::hasWork, "scrub-" + store.device(), scrub::step);
         }
-        return new DeviceWatch(store, directory, counted);
+        return new DeviceMonitor(store, directory, counted);
     }
 
     private static void handOver(Placements placements, Answer.Handover handover) {

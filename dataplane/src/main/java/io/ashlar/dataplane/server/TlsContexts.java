@@ -60,7 +60,7 @@ final class TlsContexts {
 
     private static SslContext build(
             TlsFiles files, String[] versions, Supplier<SslContextBuilder> begun) {
-        return new LatestContext(files, () -> build(files, begun.get().protocols(versions)));
+        return new ReloadingSslContext(files, () -> build(files, begun.get().protocols(versions)));
     }
 
     private static SslContext build(TlsFiles files, SslContextBuilder builder) {

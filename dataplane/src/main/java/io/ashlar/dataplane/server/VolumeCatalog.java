@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 final class VolumeCatalog implements VolumeDirectory {
 
     /** How long the metadata group may take to say that a name means another volume now. */
-    private static final Duration NEWS = Duration.ofSeconds(1);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
 
     /** So many extents are taken over at once. */
     private static final int EXTENTS_AT_ONCE = 160;
@@ -215,24 +215,28 @@ final class VolumeCatalog implements VolumeDirectory {
     /** It may have been deleted, and made again, while it is still served. */
     private void viewUnlessReplaced(
             String name, VolumeView before, Reply<?> reply, Consumer<VolumeView> use) {
-        CompletableFuture<Answer> news = new CompletableFuture<>();
+        CompletableFuture<Answer> lookup = new CompletableFuture<>();
         ask(
                 new Query.ShowVolume(name),
-                (code, message) -> news.complete(new Answer.Rejected(code, message)),
-                news::complete);
+                (code, message) -> lookup.complete(new Answer.Rejected(code, message)),
+                lookup::complete);
         Answer none = new Answer.Rejected(ErrorCode.UNAVAILABLE, "no answer in time");
         var _ =
-                news.completeOnTimeout(none, NEWS.toNanos(), TimeUnit.NANOSECONDS)
+                lookup.completeOnTimeout(none, LOOKUP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
                         .thenAccept(answer -> {
-                            boolean silent =
+                            boolean unavailable =
                                     answer instanceof Answer.Rejected rejected
                                             && rejected.code() == ErrorCode.UNAVAILABLE;
-                            viewed(name, reply, silent ? new Answer.Volume(before) : answer, use);
+                            viewed(
+                                    name,
+                                    reply,
+                                    unavailable ? new Answer.Volume(before) : answer,
+                                    use);
                         });
     }
 
     private void attach(String name, VolumeView view, Reply<AttachedVolume> reply) {
-        attachedBefore.put(view.volume().name(), withoutList(view));
+        attachedBefore.put(view.volume().name(), withoutPublications(view));
         Shard shard = placements.of(view.volume().id());
         shard.execute(() -> {
             if (shard.reaches(view.volume().id())) {
@@ -266,7 +270,7 @@ final class VolumeCatalog implements VolumeDirectory {
     /**
      * Who may use a volume changes: an old list refuses nobody, the coordinator has the new one.
      */
-    private static VolumeView withoutList(VolumeView view) {
+    private static VolumeView withoutPublications(VolumeView view) {
         return new VolumeView(
                 view.volume().withPublications(Publications.NONE),
                 view.extents(),

@@ -21,12 +21,12 @@ final class VolumeRates {
     /** Of a rate of copying, what the newest second weighs: copies come in bursts. */
     private static final double WEIGHT = 0.3;
 
-    private static final ClientTotals NOBODY = new ClientTotals(0, 0, 0, 0, 0, 0);
+    private static final ClientTotals ZERO = new ClientTotals(0, 0, 0, 0, 0, 0);
 
     private Map<String, ClientTotals> before = Map.of();
     private Map<String, Long> leftBefore = Map.of();
     private final Map<String, Double> copied = new HashMap<>();
-    private long lookedAt;
+    private long polledAt;
     private volatile List<VolumeUse> now = List.of();
 
     /** Since the last look. */
@@ -41,10 +41,10 @@ final class VolumeRates {
      * @param left bytes still to copy of the volumes that are coordinated here, by name
      * @param nanos of any monotonic clock
      */
-    void look(Map<String, ClientTotals> clients, Map<String, Long> left, long nanos) {
-        double seconds = (nanos - lookedAt) / 1e9;
-        boolean isFirst = lookedAt == 0;
-        lookedAt = nanos;
+    void poll(Map<String, ClientTotals> clients, Map<String, Long> left, long nanos) {
+        double seconds = (nanos - polledAt) / 1e9;
+        boolean isFirst = polledAt == 0;
+        polledAt = nanos;
         copied.keySet().retainAll(left.keySet());
         if (!isFirst && seconds > 0) {
             Set<String> names = new HashSet<>(clients.keySet());
@@ -70,12 +70,12 @@ final class VolumeRates {
 
     private VolumeUse use(
             String name, Map<String, ClientTotals> clients, long left, double seconds) {
-        ClientTotals total = clients.getOrDefault(name, NOBODY);
+        ClientTotals total = clients.getOrDefault(name, ZERO);
         // One that is counted anew, as another volume of that name is, begins from nothing.
         ClientTotals last =
                 Optional.ofNullable(before.get(name))
                         .filter(t -> t.reads() <= total.reads() && t.writes() <= total.writes())
-                        .orElse(NOBODY);
+                        .orElse(ZERO);
         long requests =
                 total.reads()
                         - last.reads()

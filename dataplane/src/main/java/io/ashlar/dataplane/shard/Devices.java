@@ -14,7 +14,8 @@ public final class Devices {
     private static final int SHARE = 3;
 
     private final Map<DeviceId, DeviceStore> stores = new ConcurrentHashMap<>();
-    private final Backlog backlog = new Backlog(Runtime.getRuntime().maxMemory() / SHARE);
+    private final DeviceBacklog backlog =
+            new DeviceBacklog(Runtime.getRuntime().maxMemory() / SHARE);
 
     /** Of opened devices. */
     public Devices(Collection<? extends DeviceStore> opened) {
@@ -32,7 +33,7 @@ public final class Devices {
     }
 
     /** What waits for them. */
-    Backlog backlog() {
+    DeviceBacklog backlog() {
         return backlog;
     }
 

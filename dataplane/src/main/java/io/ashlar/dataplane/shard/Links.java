@@ -24,7 +24,7 @@ final class Links {
     private final int index;
     private final PeerDialer dialer;
     private final Liveness liveness;
-    private final Map<ServerId, Line> lines = new HashMap<>();
+    private final Map<ServerId, ServerLink> byServer = new HashMap<>();
 
     Links(Shard shard, int index, PeerDialer dialer, Liveness liveness) {
         this.shard = shard;
@@ -36,80 +36,80 @@ final class Links {
     /** Whether the link is up; it is dialled if it was never wanted before. */
     boolean want(ServerId server) {
         shard.wake();
-        Line line = lines.get(server);
-        if (line == null) {
-            line = new Line(server);
-            lines.put(server, line);
-            line.connecting();
-            line.dialling = dialer.dial(server, index, shard.loop(), line);
+        ServerLink entry = byServer.get(server);
+        if (entry == null) {
+            entry = new ServerLink(server);
+            byServer.put(server, entry);
+            entry.connecting();
+            entry.dial = dialer.dial(server, index, shard.loop(), entry);
         }
-        return line.link != null;
+        return entry.link != null;
     }
 
     /** Whether the link is up. */
     boolean up(ServerId server) {
-        Line line = lines.get(server);
-        return line != null && line.link != null;
+        ServerLink entry = byServer.get(server);
+        return entry != null && entry.link != null;
     }
 
     /** Whether the server knows of roll calls; true while there is no link to it. */
     boolean callsRoll(ServerId server) {
-        Line line = lines.get(server);
-        return line == null || line.link == null || line.link.callsRoll();
+        ServerLink entry = byServer.get(server);
+        return entry == null || entry.link == null || entry.link.callsRoll();
     }
 
     /** Whether the server knows of snapshots; true while there is no link to it. */
     boolean keepsSnapshots(ServerId server) {
-        Line line = lines.get(server);
-        return line == null || line.link == null || line.link.keepsSnapshots();
+        ServerLink entry = byServer.get(server);
+        return entry == null || entry.link == null || entry.link.keepsSnapshots();
     }
 
     /** The servers to which links are needed, and whether they are up. */
     Map<ServerId, Boolean> states() {
         Map<ServerId, Boolean> states = new HashMap<>();
-        lines.forEach((server, line) -> states.put(server, line.link != null));
+        byServer.forEach((server, entry) -> states.put(server, entry.link != null));
         return states;
     }
 
     void send(ServerId server, ToPeer message) {
-        Line line = lines.get(server);
-        if (line != null && line.link != null) {
-            if (!line.demand.awaiting()) {
-                line.demand.await(System.nanoTime());
+        ServerLink entry = byServer.get(server);
+        if (entry != null && entry.link != null) {
+            if (!entry.demand.awaiting()) {
+                entry.demand.await(System.nanoTime());
             }
-            line.link.send(message);
+            entry.link.send(message);
         }
     }
 
     /** Opens and closes probes. */
     void tick() {
         long now = System.nanoTime();
-        for (Line line : lines.values()) {
-            if (!line.demand.needed(now)) {
-                line.closeProbe();
-            } else if (line.probe == null) {
-                line.probe =
+        for (ServerLink entry : byServer.values()) {
+            if (!entry.demand.needed(now)) {
+                entry.closeProbe();
+            } else if (entry.probe == null) {
+                entry.probe =
                         dialer.dial(
-                                line.server,
+                                entry.server,
                                 PeerTarget.PROBE,
                                 shard.loop(),
-                                new Probe(line.server));
+                                new Probe(entry.server));
             }
         }
     }
 
     void close() {
-        for (Line line : lines.values()) {
-            close(line.dialling, line.server);
-            line.closeProbe();
+        for (ServerLink entry : byServer.values()) {
+            close(entry.dial, entry.server);
+            entry.closeProbe();
         }
-        lines.clear();
+        byServer.clear();
     }
 
-    private static void close(@Nullable AutoCloseable dialling, ServerId server) {
+    private static void close(@Nullable AutoCloseable dial, ServerId server) {
         try {
-            if (dialling != null) {
-                dialling.close();
+            if (dial != null) {
+                dial.close();
             }
         } catch (Exception e) { // the contract of AutoCloseable
             LOG.warn("while closing the link to {}", server, e);
@@ -142,15 +142,15 @@ final class Links {
         public void down(PeerLink<ToPeer> link, String reason) {}
     }
 
-    private final class Line implements LinkHandler<ToPeer, FromPeer> {
+    private final class ServerLink implements LinkHandler<ToPeer, FromPeer> {
 
         private final ServerId server;
         private @Nullable PeerLink<ToPeer> link;
-        private @Nullable AutoCloseable dialling;
+        private @Nullable AutoCloseable dial;
         private final ProbeDemand demand = new ProbeDemand();
         private @Nullable AutoCloseable probe;
 
-        Line(ServerId server) {
+        ServerLink(ServerId server) {
             this.server = server;
         }
 

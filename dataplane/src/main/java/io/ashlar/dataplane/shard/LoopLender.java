@@ -11,11 +11,11 @@ import io.netty.channel.EventLoop;
  */
 final class LoopLender implements Lender {
     /** Writes in a row. */
-    static final int LONE = 16;
+    static final int SINGLE_WRITER_STREAK = 16;
 
     private final EventLoop loop;
     private long seq;
-    private long inARow;
+    private long streak;
 
     LoopLender(EventLoop loop) {
         this.loop = loop;
@@ -26,7 +26,7 @@ final class LoopLender implements Lender {
         if (request instanceof MirrorRequest.Write write) {
             long step = write.record().position().seq() - seq;
             seq += step;
-            inARow = step == 0 || step == 1 ? inARow + step : 0;
+            streak = step == 0 || step == 1 ? streak + step : 0;
         } else if (!(request instanceof MirrorRequest.Flush || request.routine())) {
             sawAnother();
         }
@@ -34,7 +34,7 @@ final class LoopLender implements Lender {
 
     /** The loop works for another client. */
     void sawAnother() {
-        inARow = 0;
+        streak = 0;
     }
 
     @Override
@@ -44,6 +44,6 @@ final class LoopLender implements Lender {
 
     @Override
     public boolean hasTime() {
-        return inARow >= LONE;
+        return streak >= SINGLE_WRITER_STREAK;
     }
 }

@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 public final class MirrorHost {
 
     /** Only the session ends: what is missing is sent again. */
-    private static final StoreAnswer TOO_MUCH =
-            new StoreAnswer.Failed(ErrorCode.INVALID, "the write backlog of the server's devices is full");
+    private static final StoreAnswer BACKLOG_FULL =
+            new StoreAnswer.Failed(
+                    ErrorCode.INVALID, "the write backlog of the server's devices is full");
 
     private record Hosted(Mirror mirror, DeviceStore device) {}
 
@@ -239,7 +240,7 @@ public final class MirrorHost {
 
         @Override
         public void submit(StoreRequest request, Consumer<StoreAnswer> answer) {
-            long bytes = Backlog.bytes(request);
+            long bytes = DeviceBacklog.bytes(request);
             if (devices.backlog().take(bytes)) {
                 plug(device);
                 device.submitPlugged(
@@ -251,7 +252,7 @@ public final class MirrorHost {
                             answer.accept(got);
                         });
             } else {
-                shard.loop().execute(() -> answer.accept(TOO_MUCH));
+                shard.loop().execute(() -> answer.accept(BACKLOG_FULL));
             }
         }
 

@@ -6,7 +6,8 @@ import io.ashlar.common.metrics.Meaning;
 public record PeerReading(
         @Meaning("Open links to that server; each event loop that uses it has one.") int links,
         @Meaning("Links that are needed.") int linksWanted,
-        @Meaning("Age of the oldest write that a mirror there has not acknowledged.") double lagSeconds) {
+        @Meaning("Age of the oldest write that a mirror there has not acknowledged.")
+                double lagSeconds) {
 
     /** Of another event loop as well. */
     public PeerReading and(PeerReading other) {

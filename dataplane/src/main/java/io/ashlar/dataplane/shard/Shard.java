@@ -51,7 +51,7 @@ public final class Shard implements AutoCloseable {
     private final Leases leases;
     private final SnapshotReaders readers;
     private final OpenSnapshots snapshots;
-    private Optional<Placements> beside = Optional.empty();
+    private Optional<Placements> placements = Optional.empty();
     private final ControlPlane control;
 
     private final Liveness liveness = new Liveness();
@@ -89,7 +89,7 @@ public final class Shard implements AutoCloseable {
 
     /** Begins to tick, as one of several. */
     public void start(Placements all) {
-        beside = Optional.of(all);
+        placements = Optional.of(all);
         start();
     }
 
@@ -315,7 +315,7 @@ public final class Shard implements AutoCloseable {
         wake();
         saw(message.request());
         if (server.equals(local.server())) {
-            Shard there = beside.flatMap(all -> all.of(message)).orElse(this);
+            Shard there = placements.flatMap(all -> all.of(message)).orElse(this);
             ReplyPath back = new ReplyPath.Here(this);
             there.loop.execute(() -> there.mirrors.received(back, message));
         } else if (message.request().ofSnapshots() && !links.keepsSnapshots(server)) {

@@ -16,7 +16,7 @@ class AccessFileTest {
     @TempDir Path scratch;
 
     @Test
-    void whoMayNoLongerDoWhatItWasLetInForIsLetGo() throws Exception {
+    void aClientThatLosesItsAccessIsDisconnected() throws Exception {
         Path file = scratch.resolve("access");
         Files.writeString(file, "anonymous kept rw\nanonymous read ro\nanonymous * rw\n");
         AccessFile rules = AccessFile.open(file);

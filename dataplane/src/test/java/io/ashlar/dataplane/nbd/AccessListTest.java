@@ -72,7 +72,7 @@ class AccessListTest {
     }
 
     @Test
-    void aCertificateCannotNameNobody() {
+    void aCertificateCannotClaimToBeAnonymous() {
         assertEquals(Access.NONE, RULES.access(namedAnonymous, "public"));
     }
 

@@ -64,7 +64,7 @@ class ByteBudgetTest {
     }
 
     @Test
-    void whoLeavesTheLineHoldsNobodyUp() {
+    void aWaiterThatLeavesDoesNotBlockOthers() {
         Window holder = window(loop(), "holder");
         Window leaver = window(loop(), "leaver");
         Window next = window(loop(), "next");
@@ -90,7 +90,7 @@ class ByteBudgetTest {
     }
 
     @Test
-    void whoHoldsNothingIsServedFromTheSpareShareWhileOthersFillTheRest() {
+    void anEmptyWindowUsesTheSpareShareWhileTheBudgetIsFull() {
         ByteBudget shared = new ByteBudget(100, 10, 60, held);
         BytePool pool = new BytePool(shared, Runnable::run);
         Window greedy = window(pool, "greedy");
@@ -117,7 +117,7 @@ class ByteBudgetTest {
     }
 
     @Test
-    void whoWaitsForTheSpareShareIsWokenWhenSomeOfItComesBack() {
+    void aWaiterIsWokenWhenSpareBytesAreReturned() {
         ByteBudget shared = new ByteBudget(100, 0, 40, held);
         BytePool pool = new BytePool(shared, Runnable::run);
         Window greedy = window(pool, "greedy");

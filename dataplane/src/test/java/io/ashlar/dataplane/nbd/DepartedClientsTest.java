@@ -103,7 +103,7 @@ class DepartedClientsTest {
 
     /** However short the time in which the loop saw to other things. */
     @Test
-    void aRollCallFindsWhoHasLeftBeforeTheWriteIsRead() throws Exception {
+    void aRollCallFindsAClosedClientBeforeItsWriteIsRead() throws Exception {
         try (TestServer server = TestServer.open(scratch)) {
             MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
             RawClient stays = RawClient.attach(server.address(), "vol", Dialect.SIMPLE);
@@ -205,7 +205,7 @@ class DepartedClientsTest {
 
     /** So leaves libnbd: it sends all that it has, a disconnect and the end, and then reads. */
     @Test
-    void aClientThatLeavesInOrderIsAnsweredWhatWaitedForRoom() throws Exception {
+    void anOrderlyDisconnectCompletesParkedRequests() throws Exception {
         try (TestServer server = TestServer.limited(scratch, one())) {
             MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
             BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
@@ -230,7 +230,7 @@ class DepartedClientsTest {
 
     /** It is told, by a reset, that not everything was executed. */
     @Test
-    void whatWaitedForRoomIsDroppedWhenAClientIsAttachedAnew() throws Exception {
+    void parkedRequestsAreDroppedWhenAClientReattaches() throws Exception {
         try (TestServer server = TestServer.limited(scratch, one())) {
             MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
             BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
@@ -304,7 +304,7 @@ class DepartedClientsTest {
     }
 
     @Test
-    void norIsAWriteThatWaitedForRoom() throws Exception {
+    void norIsAParkedWrite() throws Exception {
         try (TestServer server = TestServer.limited(scratch, one())) {
             MemoryDirectory.Entry volume = server.directory.add("vol", MIB);
             BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();

@@ -16,7 +16,7 @@ final class FairShareTest {
     private static final RequestHeader FLUSH = new RequestHeader(0, 3, 0, 0, 0);
     private static final int ALL = 100;
 
-    private final Neighbours neighbours = new Neighbours();
+    private final VolumeActivity neighbours = new VolumeActivity();
     private int woken;
 
     private FairShare connect(String volume) {

@@ -140,7 +140,7 @@ class LimitsTest {
     }
 
     @Test
-    void dropsWhoAnnouncesAPayloadAndSendsNoneWhileOthersWait() throws Exception {
+    void dropsAClientThatWithholdsItsPayloadWhileOthersWait() throws Exception {
         NbdLimits limits = limits(4, 64, Duration.ofSeconds(9), Duration.ofMillis(100));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             server.directory.add("vol", 64L * MIB);
@@ -157,7 +157,7 @@ class LimitsTest {
     }
 
     @Test
-    void dropsWhoTricklesAPayloadWhileOthersWait() throws Exception {
+    void dropsAClientThatTricklesAPayloadWhileOthersWait() throws Exception {
         NbdLimits limits = limits(4, 64, Duration.ofSeconds(9), Duration.ofMillis(200));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             server.directory.add("vol", 64L * MIB);
@@ -174,7 +174,7 @@ class LimitsTest {
     }
 
     @Test
-    void dropsWhoDoesNotReadItsRepliesWhileOthersWait() throws Exception {
+    void dropsAClientThatReadsNoRepliesWhileOthersWait() throws Exception {
         NbdLimits limits = limits(4, 64, Duration.ofSeconds(9), Duration.ofMillis(200));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             server.directory.add("vol", 64L * MIB);
@@ -191,7 +191,7 @@ class LimitsTest {
     }
 
     @Test
-    void keepsWhoDoesNotReadItsRepliesWhileNobodyWaits() throws Exception {
+    void keepsAClientThatReadsNoRepliesWhileNoOtherWaits() throws Exception {
         NbdLimits limits = limits(4, 64, Duration.ofSeconds(9), Duration.ofMillis(50));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             MemoryDirectory.Entry volume = server.directory.add("vol", 64L * MIB);
@@ -245,7 +245,7 @@ class LimitsTest {
     }
 
     @Test
-    void servesWhoTakesItsAnswersWhileEightOthersTakeNone() throws Exception {
+    void servesAReadingClientWhileEightOthersReadNothing() throws Exception {
         NbdLimits limits = limits(4, 64, Duration.ofSeconds(9), 8L * MIB, Duration.ofSeconds(60));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             server.directory.add("vol", 64L * MIB);
@@ -359,7 +359,7 @@ class LimitsTest {
 
     /** So does who lists volumes: a few questions about each. */
     @Test
-    void answersSomeHundredQuestionsOnOneConnection() throws Exception {
+    void answersHundredsOfOptionsOnOneConnection() throws Exception {
         try (TestServer server = TestServer.open(scratch)) {
             server.directory.add("vol", MIB);
             try (RawClient client = RawClient.connect(server.address())) {
@@ -373,7 +373,7 @@ class LimitsTest {
     }
 
     @Test
-    void hasPatienceForEachQuestionAnew() throws Exception {
+    void restartsTheTimeoutAfterEachQuery() throws Exception {
         NbdLimits limits = limits(4, 64, Duration.ofSeconds(2), Duration.ofSeconds(9));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             server.directory.add("vol", MIB);
@@ -391,7 +391,7 @@ class LimitsTest {
 
     /** After a restart all come at once. */
     @Test
-    void keepsHundredsWhoComeAtTheSameTime() throws Exception {
+    void keepsHundredsOfSimultaneousClients() throws Exception {
         try (TestServer server = TestServer.open(scratch)) {
             List<RawClient> clients = new ArrayList<>();
             for (int i = 0; i < 600; i++) {
@@ -406,7 +406,7 @@ class LimitsTest {
     }
 
     @Test
-    void theOldestHandshakeMakesRoom() throws Exception {
+    void evictsTheOldestHandshake() throws Exception {
         NbdLimits limits = limits(2, 64, Duration.ofSeconds(9), Duration.ofSeconds(9));
         try (TestServer server = TestServer.limited(scratch, limits)) {
             server.directory.add("vol", MIB);

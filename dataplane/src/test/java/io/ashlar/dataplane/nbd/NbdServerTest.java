@@ -82,7 +82,7 @@ class NbdServerTest {
     }
 
     @Test
-    void answersWhatIsUnderWayBeforeItCloses() throws Exception {
+    void answersRequestsInFlightBeforeItCloses() throws Exception {
         try (TestServer server = TestServer.open(scratch)) {
             MemoryDirectory.Entry volume = server.directory.add("vol", 1 << 20);
             BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();

@@ -82,7 +82,7 @@ public final class TransmissionFuzz implements FuzzTarget {
     }
 
     /** One connection. */
-    private static final class Talk implements Line {
+    private static final class Talk implements ClientConnection {
 
         private final Coverage coverage;
         private final Session session;
@@ -93,7 +93,7 @@ public final class TransmissionFuzz implements FuzzTarget {
         private final MemoryVolume.Steering steering = new MemoryVolume.Steering();
         private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
         private final List<ByteBuf> pieces = new ArrayList<>();
-        private final Inflow inflow = new Inflow();
+        private final InputBuffer inflow = new InputBuffer();
         private final Window window;
         private final Outbox outbox;
         private final Transmission transmission;
@@ -134,7 +134,8 @@ public final class TransmissionFuzz implements FuzzTarget {
                             volume,
                             inflow,
                             window,
-                            new FairShare(new Neighbours().enter("fuzz", Runnable::run), () -> {}),
+                            new FairShare(
+                                    new VolumeActivity().enter("fuzz", Runnable::run), () -> {}),
                             outbox,
                             this,
                             METRICS,

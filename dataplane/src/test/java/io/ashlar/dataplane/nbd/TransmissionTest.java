@@ -276,7 +276,7 @@ class TransmissionTest {
     }
 
     @Test
-    void aDisconnectWaitsForWhatIsUnderWay() throws Exception {
+    void aDisconnectWaitsForRequestsInFlight() throws Exception {
         BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
         volume.steering().replies = held::add;
         try (RawClient client = attach(Dialect.STRUCTURED)) {
@@ -290,7 +290,7 @@ class TransmissionTest {
     }
 
     @Test
-    void aClientThatDisconnectsAndClosesItsSideGetsWhatIsUnderWay() throws Exception {
+    void aClientThatDisconnectsAndHalfClosesGetsItsReplies() throws Exception {
         BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
         volume.steering().replies = held::add;
         try (RawClient client = attach(Dialect.STRUCTURED)) {
@@ -311,7 +311,7 @@ class TransmissionTest {
 
     /** It may be asking elsewhere by now for what it has not been answered. */
     @Test
-    void aClientThatClosesWithoutAWordHasLeft() throws Exception {
+    void aClientThatClosesWithoutDiscHasLeft() throws Exception {
         BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
         volume.steering().replies = held::add;
         try (RawClient client = attach(Dialect.STRUCTURED)) {

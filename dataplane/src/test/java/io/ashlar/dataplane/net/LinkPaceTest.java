@@ -10,59 +10,59 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class LinkPaceTest {
-    private static final long SUFFERED = 1000;
-    private static final long BEAT = SUFFERED / LinkPace.BEATS;
+    private static final long TIMEOUT = 1000;
+    private static final long BEAT = TIMEOUT / LinkPace.BEATS;
 
-    private LinkPace pace = new LinkPace(Duration.ofNanos(SUFFERED), true, 0);
+    private LinkPace pace = new LinkPace(Duration.ofNanos(TIMEOUT), true, 0);
     private long now;
 
     private void answeredBeats(int count) {
         for (int i = 0; i < count; i++) {
             pace.heard(now + 1);
             now += pace.pauseNanos();
-            assertFalse(pace.tooLong(now));
+            assertFalse(pace.timedOut(now));
         }
     }
 
     /** From now until a peer that says nothing is given up. */
-    private long patience() {
+    private long timeToDetect() {
         long since = now;
         do {
             now += pace.pauseNanos();
-        } while (!pace.tooLong(now));
+        } while (!pace.timedOut(now));
         return now - since;
     }
 
     @Test
-    void aQuietLinkRestsAndStillFindsASilentPeer() {
+    void anIdleLinkStillDetectsASilentPeer() {
         answeredBeats(LinkPace.QUIET_BEATS - 1);
         assertEquals(BEAT, pace.pauseNanos());
         answeredBeats(3);
-        assertEquals(SUFFERED, pace.pauseNanos());
-        assertEquals(SUFFERED + BEAT, patience());
+        assertEquals(TIMEOUT, pace.pauseNanos());
+        assertEquals(TIMEOUT + BEAT, timeToDetect());
     }
 
     @Test
-    void theSideThatOnlyAnswersNeverRests() {
-        pace = new LinkPace(Duration.ofNanos(SUFFERED), false, 0);
+    void theAcceptingSideNeverIdles() {
+        pace = new LinkPace(Duration.ofNanos(TIMEOUT), false, 0);
         answeredBeats(2 * LinkPace.QUIET_BEATS);
         assertEquals(BEAT, pace.pauseNanos());
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMessageWaitsNoLongerThanOnALinkThatNeverRested(boolean routine) {
-        long awake = patience();
+    void aMessageWaitsNoLongerThanOnALinkThatNeverIdled(boolean routine) {
+        long awake = timeToDetect();
         answeredBeats(LinkPace.QUIET_BEATS);
 
         assertTrue(pace.used(routine));
         pace.restart(now);
 
-        assertEquals(awake, patience());
+        assertEquals(awake, timeToDetect());
     }
 
     @Test
-    void theRestGoesOnAfterARoutineMessageOnly() {
+    void onlyARoutineMessageKeepsTheLinkIdle() {
         answeredBeats(LinkPace.QUIET_BEATS);
         assertTrue(pace.used(/* routine= */ true));
         answeredBeats(1);
@@ -73,20 +73,20 @@ final class LinkPaceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, LinkPace.QUIET_BEATS})
-    void afterASleepOfItsOwnItReadsFirst(int beats) {
+    void afterItsOwnStallItReadsFirst(int beats) {
         answeredBeats(beats);
-        now += 5 * SUFFERED;
-        assertFalse(pace.tooLong(now));
-        assertEquals(pace.pauseNanos(), patience());
+        now += 5 * TIMEOUT;
+        assertFalse(pace.timedOut(now));
+        assertEquals(pace.pauseNanos(), timeToDetect());
     }
 
     @Test
-    void anAnswerFromBeforeTheSleepShortensNoReprieve() {
+    void aReplyFromBeforeAStallDoesNotShortenTheGracePeriod() {
         answeredBeats(1);
 
         pace.heard(now + 1);
 
-        assertFalse(pace.tooLong(now + 5 * SUFFERED));
+        assertFalse(pace.timedOut(now + 5 * TIMEOUT));
         assertEquals(BEAT, pace.pauseNanos());
     }
 }

@@ -73,7 +73,7 @@ class SilenceTest {
     }
 
     @Test
-    void aCallerThatDiesIsToldOfInPlainWords() throws Exception {
+    void aDeadCallerIsReportedWithAReadableReason() throws Exception {
         Socket caller = rig.raw(rig.listen(0).address());
         caller.getOutputStream().write(Rig.hello());
         rig.far.awaitUp();
@@ -116,7 +116,7 @@ class SilenceTest {
     }
 
     @Test
-    void aLoopThatSleptReadsBeforeItJudges() throws Exception {
+    void aStalledLoopReadsBeforeItTimesOut() throws Exception {
         rig.config = rig.config.withSilence(SILENCE.multipliedBy(100));
         HostPort address = rig.listen(0).address();
         rig.config = rig.config.withSilence(SILENCE);

@@ -59,7 +59,7 @@ class AttachQueueTest implements Reply<String> {
 
     /** One turn each would take longer than this test may. */
     @Test
-    void nobodyWaitsForTheTurnsOfThousandsThatAreStuck() throws InterruptedException {
+    void thousandsOfStuckAttachmentsDoNotBlockTheQueue() throws InterruptedException {
         String[] clients =
                 IntStream.range(0, 5000).mapToObj(Integer::toString).toArray(String[]::new);
         add(Duration.ofMillis(20), clients);

@@ -112,7 +112,7 @@ class EncryptedVolumeTest {
     }
 
     @Test
-    void clientsAreServedByWhoHasTheKeyAndDevicesTellNothing() throws Exception {
+    void serversWithTheKeyServeClientsAndDevicesHoldNoPlaintext() throws Exception {
         try (TestCluster cluster = new TestCluster(directory, this::withKeys)) {
             create(cluster, "secret", keys);
             cluster.createVolume("plain", 8 << 20);

@@ -38,7 +38,7 @@ final class FlushReportsTest implements MetadataClient {
         now += FlushReports.INTERVAL.toNanos();
         reports.send();
         assertEquals(List.of(List.of(flush(1, 1)), List.of(flush(1, 3))), sent);
-        assertEquals(Chores.REST, reports.pause(() -> {}));
+        assertEquals(PeriodicTasks.IDLE_INTERVAL, reports.pause(() -> {}));
     }
 
     @Test

@@ -72,7 +72,7 @@ class GrowingVolumeTest {
 
     /** At the holder and elsewhere, without an error: a client that comes back sees more. */
     @Test
-    void clientsAreLetGoWhenTheyAreToConnectAnew() throws Exception {
+    void clientsAreDisconnectedWhenTheyMustReconnect() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("v", BEFORE);
             try (NbdClient holder = cluster.connect("server-1", "v");

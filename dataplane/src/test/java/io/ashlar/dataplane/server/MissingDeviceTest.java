@@ -76,7 +76,7 @@ class MissingDeviceTest {
     }
 
     @Test
-    void isNotMadeAnewBelowItsMountPointAndIsUsedOnceItIsThere() throws IOException {
+    void isNotFormattedBelowItsMountPointAndIsUsedOnceMounted() throws IOException {
         unmount();
         try (OpenDevices opened = open()) {
             assertEquals(List.of(), opened.offered());
@@ -160,7 +160,7 @@ class MissingDeviceTest {
                             },
                             taken::add,
                             _ -> {});
-            late.look();
+            late.poll();
             assertEquals(List.of(), taken);
             assertEquals(List.of(), opened.offered());
             assertEquals(List.of(), opened.stores());
@@ -209,7 +209,7 @@ class MissingDeviceTest {
     }
 
     @Test
-    void isMadeAnewOnceItIsGivenUp() throws IOException {
+    void isFormattedOnceItIsGivenUp() throws IOException {
         unmount();
         try (OpenDevices opened = open()) {
             DeviceFormat.replace(device);

@@ -44,7 +44,7 @@ class NoticesTest {
     }
 
     @Test
-    void aQuestionThatFailedOrWasOvertakenIsAskedAgain() {
+    void repeatsAFailedOrOutdatedQuery() {
         hear(false, 1);
         servers.ifChanged(() -> false);
         assertTrue(asks());
@@ -57,7 +57,7 @@ class NoticesTest {
     }
 
     @Test
-    void newWorkWakesItsChoreOnce() {
+    void newWorkTriggersItsTaskOnce() {
         AtomicInteger woken = new AtomicInteger();
         hear(false, 1);
         notices.onChange(Notice::work, woken::incrementAndGet);

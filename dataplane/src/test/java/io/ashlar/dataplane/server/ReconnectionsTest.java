@@ -19,7 +19,7 @@ class ReconnectionsTest {
 
     /** The group tells of it until who asked has heard; a new leader tells of it again. */
     @Test
-    void eachRequestIsHeededOnce() {
+    void eachRequestIsHandledOnce() {
         reconnections.heard(List.of(request(3, 77)));
         assertEquals(List.of(77L), reconnections.done());
         reconnections.heard(List.of(request(3, 77), request(4, 78)));

@@ -119,7 +119,7 @@ class RegistrationTest {
     }
 
     @Test
-    void staysAwayFromAGroupThatBeganAnew() {
+    void doesNotRegisterWithARecreatedGroup() {
         group.catalog = new Catalog(ANOTHER);
         StorageException e =
                 assertThrows(

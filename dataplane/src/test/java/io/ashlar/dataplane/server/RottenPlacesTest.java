@@ -245,7 +245,7 @@ class RottenPlacesTest {
 
     @ParameterizedTest
     @EnumSource(Damage.class)
-    void whatRottedWasNeverReturnedAndIsMended(Damage damage) throws IOException {
+    void corruptBlocksAreRepairedAndNeverReturned(Damage damage) throws IOException {
         assertFalse(WRONG.containsKey(damage), () -> WRONG.get(damage) + " was read wrong");
         Path device = Path.of(after(damage).path());
         MirrorId mirror = mirror(damage);

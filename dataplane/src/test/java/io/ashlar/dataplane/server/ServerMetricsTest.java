@@ -89,7 +89,7 @@ class ServerMetricsTest {
     }
 
     @Test
-    void aLoopRestsWhileItsClientAsksNothing(@TempDir Path directory) throws IOException {
+    void aLoopIdlesWhileItsClientSendsNothing(@TempDir Path directory) throws IOException {
         try (TestCluster cluster = new TestCluster(directory);
                 Metrics metrics = cluster.metrics(AT)) {
             metrics.export();

@@ -67,7 +67,7 @@ final class SnapshotsOfVolumesTest {
     }
 
     @Test
-    void areTakenOfVolumesInUseAndOfThoseThatNobodyServes() throws Exception {
+    void areTakenOfAttachedAndDetachedVolumes() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             cluster.createVolume("used", SIZE);
             cluster.createVolume("idle", SIZE);

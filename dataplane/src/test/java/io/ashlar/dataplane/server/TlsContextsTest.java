@@ -48,7 +48,7 @@ class TlsContextsTest {
 
     /** Resuming a session, a client shows no certificate that could be refused. */
     @Test
-    void whoseAuthorityIsGoneDoesNotComeBackWithItsLastSession() throws Exception {
+    void aSessionCannotResumeAfterItsAuthorityIsRemoved() throws Exception {
         TestCertificates alice = TestCertificates.makeForDaemon(scratch, "alice");
         TestCertificates bob = TestCertificates.makeForDaemon(scratch, "bob");
         Path server = scratch.resolve("server-folder");

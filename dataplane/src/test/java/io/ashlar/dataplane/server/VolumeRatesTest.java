@@ -18,10 +18,10 @@ class VolumeRatesTest {
     private final VolumeRates rates = new VolumeRates();
 
     @Test
-    void areWhatWasAddedSinceTheLastLookASecond() {
-        rates.look(Map.of("db", new ClientTotals(100, 10, 0, 4096, 512, 1)), Map.of(), SECOND);
+    void areTheIncreasePerSecondSinceTheLastPoll() {
+        rates.poll(Map.of("db", new ClientTotals(100, 10, 0, 4096, 512, 1)), Map.of(), SECOND);
         assertEquals(List.of(), rates.now());
-        rates.look(
+        rates.poll(
                 Map.of("db", new ClientTotals(300, 30, 80, 12_288, 1536, 1.6)),
                 Map.of(),
                 3 * SECOND);
@@ -32,7 +32,7 @@ class VolumeRatesTest {
     void anIdleVolumeIsLeftOutAndOneThatIsCopiedIsNot() {
         ClientTotals idle = new ClientTotals(5, 5, 5, 5, 5, 5);
         for (int i = 1; i < 40; i++) {
-            rates.look(Map.of("idle", idle), Map.of("db", 1000L - 10L * i), i * SECOND);
+            rates.poll(Map.of("idle", idle), Map.of("db", 1000L - 10L * i), i * SECOND);
         }
         assertEquals(List.of("db"), rates.now().stream().map(VolumeUse::volume).toList());
         assertEquals(610, rates.now().getFirst().leftBytes());
@@ -42,11 +42,11 @@ class VolumeRatesTest {
     @Test
     void theBusiestAreToldOfWithinTheBound() {
         Map<String, ClientTotals> clients = new HashMap<>();
-        rates.look(clients, Map.of(), SECOND);
+        rates.poll(clients, Map.of(), SECOND);
         for (int i = 1; i <= 2 * ServerReport.MOST_VOLUMES; i++) {
             clients.put("v" + i, new ClientTotals(i, 0, 0, 0, 0, 0));
         }
-        rates.look(clients, Map.of(), 2 * SECOND);
+        rates.poll(clients, Map.of(), 2 * SECOND);
         assertEquals(ServerReport.MOST_VOLUMES, rates.now().size());
         assertTrue(rates.now().stream().allMatch(use -> use.reads() > ServerReport.MOST_VOLUMES));
     }

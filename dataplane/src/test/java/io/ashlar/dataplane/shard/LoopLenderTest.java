@@ -33,8 +33,8 @@ final class LoopLenderTest {
     }
 
     @Test
-    void forALoneWriterUntilSomebodyReads() {
-        for (int seq = 1; seq <= LoopLender.LONE; seq++) {
+    void forASingleWriterUntilAReadArrives() {
+        for (int seq = 1; seq <= LoopLender.SINGLE_WRITER_STREAK; seq++) {
             assertFalse(lender.hasTime());
             commit(seq);
         }

@@ -24,7 +24,7 @@ public record ContextRequest(String name, List<String> queries) {
     public static final String SINCE = "x-ashlar:since:";
 
     /** In one session. */
-    private static final int MOST = 4;
+    private static final int MAX_CONTEXTS = 4;
 
     /** Parses; empty if the data are not of the form. */
     public static Optional<ContextRequest> parse(byte[] data) {
@@ -62,7 +62,7 @@ public record ContextRequest(String name, List<String> queries) {
                         queries.stream().filter(ALLOCATION::equals),
                         queries.stream().filter(query -> tellsSince(export, query)))
                 .distinct()
-                .limit(MOST)
+                .limit(MAX_CONTEXTS)
                 .toList();
     }
 

@@ -29,7 +29,7 @@ public final class Handshake {
     private static final String NO_DEFAULT = "there is no default export: name a volume";
 
     /** Beyond the limit, for each export that was listed: clients go on to ask about each. */
-    private static final int OPTIONS_AN_EXPORT = 4;
+    private static final int OPTIONS_PER_EXPORT = 4;
 
     private final TlsMode tls;
     private final Function<String, Access> access;
@@ -43,7 +43,7 @@ public final class Handshake {
     private Dialect dialect = Dialect.SIMPLE;
     private String contextExport = "";
     private List<String> contexts = List.of();
-    private Question asked = new Question.None();
+    private PendingQuery pending = new PendingQuery.None();
 
     private Handshake(TlsMode tls, Function<String, Access> access, int maxOptions) {
         this.tls = tls;
@@ -79,7 +79,7 @@ public final class Handshake {
 
     /** Whether the directory's answer is awaited. */
     public boolean waiting() {
-        return !(asked instanceof Question.None);
+        return !(pending instanceof PendingQuery.None);
     }
 
     /** Advances. */
@@ -108,9 +108,9 @@ public final class Handshake {
 
     private List<HandshakeEffect> option(int code, byte[] data, boolean whole) {
         if (waiting()) {
-            throw new IllegalStateException("an option before the answer to " + asked);
+            throw new IllegalStateException("an option before the answer to " + pending);
         }
-        if (++options - OPTIONS_AN_EXPORT * mostListed > maxOptions) {
+        if (++options - OPTIONS_PER_EXPORT * mostListed > maxOptions) {
             return List.of(new Close("more than " + maxOptions + " options"));
         }
         if (tls == TlsMode.REQUIRED && !encrypted && !allowedBeforeTls(code)) {
@@ -164,7 +164,7 @@ public final class Handshake {
         if (access.apply(name.get()) == Access.NONE) {
             return List.of(new Close("not allowed to attach '" + name.get() + "'"));
         }
-        asked = new Question.ExportName(name.get());
+        pending = new PendingQuery.ExportName(name.get());
         return List.of(new AttachExport(name.get()));
     }
 
@@ -172,7 +172,7 @@ public final class Handshake {
         if (data.length > 0) {
             return refuse(OptionCode.LIST, OptionReply.ERR_INVALID, "LIST takes no data");
         }
-        asked = new Question.Exports();
+        pending = new PendingQuery.Exports();
         return List.of(new ListExports());
     }
 
@@ -200,7 +200,7 @@ public final class Handshake {
         if (mayNotAttach(request.name())) {
             return notAttached(code, request.name());
         }
-        asked = new Question.Export(code, request);
+        pending = new PendingQuery.Export(code, request);
         return List.of(
                 code == OptionCode.GO
                         ? new AttachExport(request.name())
@@ -240,7 +240,7 @@ public final class Handshake {
         if (mayNotAttach(request.name())) {
             return notAttached(code, request.name());
         }
-        asked = new Question.Contexts(code, request);
+        pending = new PendingQuery.Contexts(code, request);
         return List.of(new FindExport(request.name()));
     }
 
@@ -258,11 +258,12 @@ public final class Handshake {
 
     private List<HandshakeEffect> found(ExportInfo export) {
         return switch (answered()) {
-            case Question.Export(int code, ExportRequest request) ->
+            case PendingQuery.Export(int code, ExportRequest request) ->
                     List.of(send(code, export, request));
-            case Question.Contexts(int code, ContextRequest request) ->
+            case PendingQuery.Contexts(int code, ContextRequest request) ->
                     contexts(code, request, export);
-            case Question other -> throw new IllegalStateException(other + " got the wrong kind of answer");
+            case PendingQuery other ->
+                    throw new IllegalStateException(other + " got the wrong kind of answer");
         };
     }
 
@@ -283,46 +284,48 @@ public final class Handshake {
 
     private List<HandshakeEffect> attached(ExportInfo export) {
         return switch (answered()) {
-            case Question.ExportName(String name) -> {
+            case PendingQuery.ExportName(String name) -> {
                 Session session = session(name);
                 yield List.of(
                         new Send(ExportReply.bare(export, session, zeroes)),
                         new BeginTransmission(session));
             }
-            case Question.Export(int code, ExportRequest request) ->
+            case PendingQuery.Export(int code, ExportRequest request) ->
                     List.of(
                             send(code, export, request),
                             new BeginTransmission(session(request.name())));
-            case Question other -> throw new IllegalStateException(other + " got the wrong kind of answer");
+            case PendingQuery other ->
+                    throw new IllegalStateException(other + " got the wrong kind of answer");
         };
     }
 
     private List<HandshakeEffect> failed(ErrorCode code, String message) {
         int error = OptionReply.errorFor(code);
         return switch (answered()) {
-            case Question.None() -> throw new IllegalStateException("a failure arrived while no query was pending");
-            case Question.Exports() -> refuse(OptionCode.LIST, error, message);
-            case Question.ExportName(_) -> List.of(new Close(message));
-            case Question.Export(int option, _) -> refuse(option, error, message);
-            case Question.Contexts(int option, _) -> refuse(option, error, message);
+            case PendingQuery.None() ->
+                    throw new IllegalStateException("a failure arrived while no query was pending");
+            case PendingQuery.Exports() -> refuse(OptionCode.LIST, error, message);
+            case PendingQuery.ExportName(_) -> List.of(new Close(message));
+            case PendingQuery.Export(int option, _) -> refuse(option, error, message);
+            case PendingQuery.Contexts(int option, _) -> refuse(option, error, message);
         };
     }
 
     private List<HandshakeEffect> shuttingDown() {
         Close close = new Close("the server is closing");
         return switch (answered()) {
-            case Question.None() -> List.of(close);
-            case Question.ExportName(_) -> List.of(close);
-            case Question.Exports() -> List.of(shutdown(OptionCode.LIST), close);
-            case Question.Export(int option, _) -> List.of(shutdown(option), close);
-            case Question.Contexts(int option, _) -> List.of(shutdown(option), close);
+            case PendingQuery.None() -> List.of(close);
+            case PendingQuery.ExportName(_) -> List.of(close);
+            case PendingQuery.Exports() -> List.of(shutdown(OptionCode.LIST), close);
+            case PendingQuery.Export(int option, _) -> List.of(shutdown(option), close);
+            case PendingQuery.Contexts(int option, _) -> List.of(shutdown(option), close);
         };
     }
 
-    private Question answered() {
-        Question question = asked;
-        asked = new Question.None();
-        return question;
+    private PendingQuery answered() {
+        PendingQuery query = pending;
+        pending = new PendingQuery.None();
+        return query;
     }
 
     private Session session(String name) {

@@ -94,7 +94,8 @@ public final class HandshakeReader {
 
     private Optional<HandshakeInput> header(ByteBuffer whole) {
         if (whole.getLong() != Magic.OPTION) {
-            return Optional.of(new HandshakeInput.Malformed("an option has the wrong magic number"));
+            return Optional.of(
+                    new HandshakeInput.Malformed("an option has the wrong magic number"));
         }
         code = whole.getInt();
         long length = Integer.toUnsignedLong(whole.getInt());

@@ -30,7 +30,8 @@ final class ForwardReplyCodec {
                     ReplyCodec.putFailure(
                             begin(out, from, FrameType.FORWARD_REFUSED, 0), code, message);
             case ForwardReply.Data(long id, RaggedBytes bytes) ->
-                    RaggedCodec.put(begin(out, from, FrameType.FORWARD_DATA, id), bytes, false);
+                    UnalignedBytesCodec.put(
+                            begin(out, from, FrameType.FORWARD_DATA, id), bytes, false);
             case ForwardReply.Done(long id) -> begin(out, from, FrameType.FORWARD_DONE, id);
             case ForwardReply.Allocations(long id, List<Allocation> runs) ->
                     putRuns(begin(out, from, FrameType.FORWARD_ALLOCATIONS, id), runs);
@@ -119,7 +120,7 @@ final class ForwardReplyCodec {
     }
 
     private static ForwardReply takeData(long id, BodyReader body) {
-        RaggedCodec.Flagged data = RaggedCodec.take(body);
+        UnalignedBytesCodec.Flagged data = UnalignedBytesCodec.take(body);
         if (data.flag()) {
             throw new IllegalArgumentException("reserved bytes not zero");
         }

@@ -23,7 +23,8 @@ final class ForwardRequestCodec {
                             .i32(checkReadable(length))
                             .zeros(4);
             case ForwardRequest.Write(long id, RaggedBytes bytes, boolean fua) ->
-                    RaggedCodec.put(begin(out, to, FrameType.FORWARD_WRITE, id), bytes, fua);
+                    UnalignedBytesCodec.put(
+                            begin(out, to, FrameType.FORWARD_WRITE, id), bytes, fua);
             case ForwardRequest.Zero(
                             long id,
                             long offset,
@@ -66,7 +67,7 @@ final class ForwardRequestCodec {
             case FORWARD_COUNTED -> new ForwardRequest.Counted();
             case FORWARD_READ -> takeRead(id, body);
             case FORWARD_WRITE -> {
-                RaggedCodec.Flagged write = RaggedCodec.take(body);
+                UnalignedBytesCodec.Flagged write = UnalignedBytesCodec.take(body);
                 yield new ForwardRequest.Write(id, write.bytes(), write.flag());
             }
             case FORWARD_ZERO -> takeZero(id, body);

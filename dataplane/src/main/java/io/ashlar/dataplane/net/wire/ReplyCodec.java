@@ -60,7 +60,7 @@ final class ReplyCodec {
             }
             case MirrorReply.Cuts(long id, List<Cut> cuts, long nextBytes) -> {
                 begin(from, FrameType.CUTS, id).i64(nextBytes);
-                CutCodec.put(out, cuts);
+                SnapshotPointCodec.put(out, cuts);
             }
             case MirrorReply.Absent(long id, ErrorCode code, String message) -> {
                 begin(from, FrameType.ABSENT, id);
@@ -112,7 +112,7 @@ final class ReplyCodec {
             case FAILED -> new MirrorReply.Failed(takeCode(body), body.text());
             case CUTS -> {
                 long nextBytes = body.i64();
-                yield new MirrorReply.Cuts(id, CutCodec.take(body), nextBytes);
+                yield new MirrorReply.Cuts(id, SnapshotPointCodec.take(body), nextBytes);
             }
             case ABSENT -> new MirrorReply.Absent(id, takeCode(body), body.text());
             default -> throw new IllegalArgumentException("not a reply");

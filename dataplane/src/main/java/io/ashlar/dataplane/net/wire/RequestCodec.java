@@ -76,21 +76,21 @@ final class RequestCodec {
                                 ? FrameType.START_RESYNC_WITH_CUTS
                                 : FrameType.START_RESYNC;
                 begin(to, type, id).i64(start.epoch()).i64(start.seq());
-                cuts.ifPresent(all -> CutCodec.put(out, all));
+                cuts.ifPresent(all -> SnapshotPointCodec.put(out, all));
                 BlockSetCodec.put(out, stale);
             }
             case MirrorRequest.ListCuts(long id) -> begin(to, FrameType.LIST_CUTS, id);
             case MirrorRequest.ReadAsOf(long id, Cut cut, BlockRange range) -> {
                 putRange(to, FrameType.READ_AS_OF, id, checkReadable(range));
-                CutCodec.put(out, cut);
+                SnapshotPointCodec.put(out, cut);
             }
             case MirrorRequest.SurveyAsOf(long id, Cut cut, BlockRange range) -> {
                 putRange(to, FrameType.SURVEY_AS_OF, id, checkSurveyable(range));
-                CutCodec.put(out, cut);
+                SnapshotPointCodec.put(out, cut);
             }
             case MirrorRequest.ListSince(long id, Cut cut, long after, BlockRange range) -> {
                 putRange(to, FrameType.LIST_SINCE, id, checkSurveyable(range));
-                CutCodec.put(out.i64(after), cut);
+                SnapshotPointCodec.put(out.i64(after), cut);
             }
             case MirrorRequest.CopyPage(long id, PageImage image) -> {
                 begin(to, FrameType.COPY_PAGE, id);
@@ -138,11 +138,11 @@ final class RequestCodec {
             case LIST_CUTS -> new MirrorRequest.ListCuts(id);
             case READ_AS_OF -> {
                 BlockRange range = checkReadable(takeRange(body));
-                yield new MirrorRequest.ReadAsOf(id, CutCodec.takeOne(body), range);
+                yield new MirrorRequest.ReadAsOf(id, SnapshotPointCodec.takeOne(body), range);
             }
             case SURVEY_AS_OF -> {
                 BlockRange range = checkSurveyable(takeRange(body));
-                yield new MirrorRequest.SurveyAsOf(id, CutCodec.takeOne(body), range);
+                yield new MirrorRequest.SurveyAsOf(id, SnapshotPointCodec.takeOne(body), range);
             }
             case LIST_SINCE -> takeListSince(id, body);
             case COPY_PAGE -> new MirrorRequest.CopyPage(id, PageImageCodec.take(body));
@@ -167,7 +167,7 @@ final class RequestCodec {
 
     private static MirrorRequest takeStartWithCuts(long id, BodyReader body) {
         Position start = new Position(body.i64(), body.i64());
-        List<Cut> cuts = CutCodec.take(body);
+        List<Cut> cuts = SnapshotPointCodec.take(body);
         return new MirrorRequest.StartResync(
                 id, start, BlockSetCodec.take(body), Optional.of(cuts));
     }
@@ -175,7 +175,7 @@ final class RequestCodec {
     private static MirrorRequest takeListSince(long id, BodyReader body) {
         BlockRange range = checkSurveyable(takeRange(body));
         long after = body.i64();
-        return new MirrorRequest.ListSince(id, CutCodec.takeOne(body), after, range);
+        return new MirrorRequest.ListSince(id, SnapshotPointCodec.takeOne(body), after, range);
     }
 
     private static MirrorRequest takeReadImage(long id, BodyReader body) {

@@ -158,7 +158,7 @@ class WireCodecTest {
     }
 
     @Test
-    void aBlockThatChangedUnderWayIsRefused() {
+    void aBlockThatChangedInTransitIsRefused() {
         byte[] frame = WireCodec.encode(messages.from(new MirrorReply.Blocks(1, Payload.zeros(3))));
         frame[frame.length - Blocks.SIZE - 1] ^= 1;
         StorageException e =

@@ -20,14 +20,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-class ReachCheckTest {
+class ReachabilityCheckTest {
 
     private static final long SECOND = 1_000_000_000L;
 
     private final Map<ServerId, LinkHandler<ToPeer, FromPeer>> calls = new TreeMap<>();
     private int ended;
-    private final ReachCheck check =
-            new ReachCheck(
+    private final ReachabilityCheck check =
+            new ReachabilityCheck(
                     server(1),
                     (row, handler) -> {
                         calls.put(row.id(), handler);
@@ -64,7 +64,7 @@ class ReachCheckTest {
     @Test
     void tellsOfALivingServerThatHasNotLetItInForAWhile() {
         for (int second = 0; second < 5; second++) {
-            check.look(living(1), second * SECOND);
+            check.poll(living(1), second * SECOND);
             assertEquals(List.of(server(2)), List.copyOf(calls.keySet()));
             assertEquals(List.of(), check.unreached(second * SECOND));
             call().failed("Connection refused");
@@ -79,33 +79,33 @@ class ReachCheckTest {
 
     @Test
     void isSatisfiedByAHello() {
-        check.look(living(1), 0);
+        check.poll(living(1), 0);
         call().failed("Connection refused");
-        check.look(living(1), SECOND);
+        check.poll(living(1), SECOND);
         call().up(new NoLink());
         assertEquals(List.of(), check.unreached(60 * SECOND));
         assertEquals(2, ended);
 
         calls.clear();
-        check.look(living(1), 2 * SECOND);
+        check.poll(living(1), 2 * SECOND);
         assertEquals(Map.of(), calls);
-        check.look(living(1), 12 * SECOND);
+        check.poll(living(1), 12 * SECOND);
         assertEquals(1, calls.size());
     }
 
     @Test
-    void beginsAnewWithEachProcess() {
-        check.look(living(1), 0);
+    void startsOverWithEachProcess() {
+        check.poll(living(1), 0);
         call().failed("Connection refused");
-        check.look(living(2), 6 * SECOND);
+        check.poll(living(2), 6 * SECOND);
         assertEquals(List.of(), check.unreached(7 * SECOND));
     }
 
     @Test
     void hearsNothingOfAnAttemptThatIsOver() {
-        check.look(living(1), 0);
+        check.poll(living(1), 0);
         LinkHandler<ToPeer, FromPeer> first = call();
-        check.look(living(2), SECOND);
+        check.poll(living(2), SECOND);
         first.failed("Connection refused");
         assertEquals(List.of(), check.unreached(60 * SECOND));
         check.close();

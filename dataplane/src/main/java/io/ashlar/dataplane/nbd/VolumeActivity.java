@@ -6,24 +6,24 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The volumes that have clients at this server, and whether several are busy. Thread-safe. */
-final class Neighbours {
+final class VolumeActivity {
 
     /** A volume is busy for so long after a request. */
     private static final long BUSY_NANOS = 100_000_000;
 
     /** It says so this often at most: loops are not to write one place at every request. */
-    private static final long SAY_NANOS = 10_000_000;
+    private static final long REPORT_NANOS = 10_000_000;
 
     /** A volume that is made anew under its name may live on another loop. */
     private record Key(String name, Executor loop) {}
 
-    private record Sign(Volume of, long nanos) {}
+    private record Activity(Volume of, long nanos) {}
 
     private final Map<Key, Volume> volumes = new HashMap<>();
-    private @Nullable Sign newest;
+    private @Nullable Activity newest;
 
     /** The newest of any other volume than that. */
-    private @Nullable Sign other;
+    private @Nullable Activity other;
 
     /** A connection comes; it ends with {@link Volume#leave}. */
     synchronized Volume enter(String name, Executor loop) {
@@ -39,12 +39,12 @@ final class Neighbours {
     }
 
     /** Notes that a volume is busy; whether another one is, too. */
-    private synchronized boolean busy(Sign sign) {
-        if (newest != null && !newest.of.key.equals(sign.of.key)) {
+    private synchronized boolean busy(Activity activity) {
+        if (newest != null && !newest.of.key.equals(activity.of.key)) {
             other = newest;
         }
-        newest = sign;
-        return other != null && sign.nanos - other.nanos < BUSY_NANOS;
+        newest = activity;
+        return other != null && activity.nanos - other.nanos < BUSY_NANOS;
     }
 
     /** What all connections of a volume have under way. Confined to its loop. */
@@ -53,17 +53,17 @@ final class Neighbours {
         private final Key key;
         private int connections;
         private long bytes;
-        private @Nullable Sign said;
-        private boolean inCompany;
+        private @Nullable Activity reported;
+        private boolean othersBusy;
 
         private Volume(Key key) {
             this.key = key;
         }
 
-        void asks(long nowNanos) {
-            if (said == null || nowNanos - said.nanos >= SAY_NANOS) {
-                said = new Sign(this, nowNanos);
-                inCompany = busy(said);
+        void markBusy(long nowNanos) {
+            if (reported == null || nowNanos - reported.nanos >= REPORT_NANOS) {
+                reported = new Activity(this, nowNanos);
+                othersBusy = busy(reported);
             }
         }
 
@@ -72,8 +72,8 @@ final class Neighbours {
         }
 
         /** Whether it has so much under way while another volume is busy. */
-        boolean crowds(long share) {
-            return inCompany && bytes >= share;
+        boolean exceeds(long share) {
+            return othersBusy && bytes >= share;
         }
 
         void leave() {

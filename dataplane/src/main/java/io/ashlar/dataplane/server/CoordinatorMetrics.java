@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns what coordinators note into log lines and metrics. Thread-safe. */
-final class NoteMetrics {
+final class CoordinatorMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.coordinator");
 
@@ -26,7 +26,7 @@ final class NoteMetrics {
     private final Meter unreadable;
     private final Map<MirrorId, Copying> copying = new ConcurrentHashMap<>();
 
-    NoteMetrics(MetricRegistry registry) {
+    CoordinatorMetrics(MetricRegistry registry) {
         activated = registry.meter("coordinator.activations");
         lossy = registry.meter("coordinator.activations.lossy");
         removed = registry.meter("coordinator.members.removed");

@@ -13,26 +13,26 @@ import java.util.function.Supplier;
  * Asks all event loops the same. One that hangs holds up neither who asks, nor gets more questions.
  * One thread.
  */
-final class LoopSurvey<T> {
+final class LoopPoller<T> {
     private final Supplier<List<CompletableFuture<T>>> ask;
-    private final Duration patience;
-    private List<CompletableFuture<T>> open = List.of();
+    private final Duration timeout;
+    private List<CompletableFuture<T>> pending = List.of();
 
-    LoopSurvey(Supplier<List<CompletableFuture<T>>> ask, Duration patience) {
+    LoopPoller(Supplier<List<CompletableFuture<T>>> ask, Duration timeout) {
         this.ask = ask;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** The answers of all; empty if one is late: the next call waits for it again. */
     Optional<List<T>> read() {
-        List<CompletableFuture<T>> asked = open.isEmpty() ? ask.get() : open;
-        open = List.of();
+        List<CompletableFuture<T>> asked = pending.isEmpty() ? ask.get() : pending;
+        pending = List.of();
         try {
             CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                    .get(patience.toNanos(), TimeUnit.NANOSECONDS);
+                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return Optional.of(asked.stream().map(CompletableFuture::join).toList());
         } catch (TimeoutException e) {
-            open = asked;
+            pending = asked;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {

@@ -22,12 +22,12 @@ import org.slf4j.LoggerFactory;
  * What a server does again and again, each chore on a thread of its own. On a virtual one a
  * heartbeat would queue behind the questions of a thousand clients.
  */
-final class Chores implements AutoCloseable {
+final class PeriodicTasks implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Chores.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PeriodicTasks.class);
 
     /** Of a chore that is not needed. */
-    static final Duration REST = Duration.ofMinutes(1);
+    static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
     private volatile boolean closed;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
@@ -36,31 +36,33 @@ final class Chores implements AutoCloseable {
     private final Set<String> waiting = new HashSet<>();
 
     /**
-     * Does {@code chore} now and then every {@code period} until closed.
+     * Does {@code task} now and then every {@code period} until closed.
      *
      * @return has it done again at once
      */
-    Runnable every(Duration period, String name, Runnable chore) {
-        return start(backoff(period), _ -> period, name, chore);
+    Runnable every(Duration period, String name, Runnable task) {
+        return start(backoff(period), _ -> period, name, task);
     }
 
     /**
      * The same, but only once a minute while it is not {@code needed}. That is asked after each
      * time, on the chore's thread: whatever else makes it needed has it done at once.
      */
-    Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable chore) {
-        return start(backoff(period), _ -> needed.getAsBoolean() ? period : REST, name, chore);
+    Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable task) {
+        return start(
+                backoff(period), _ -> needed.getAsBoolean() ? period : IDLE_INTERVAL, name, task);
     }
 
     /**
-     * Does {@code chore} now and then again and again until closed.
+     * Does {@code task} now and then again and again until closed.
      *
      * @param retry the longest pause after a failure; it does not grow
-     * @param pace tells any other pause; it is given what ends that early
+     * @param nextDelay tells any other pause; it is given what ends that early
      * @return has it done again at once
      */
-    Runnable paced(Duration retry, Function<Runnable, Duration> pace, String name, Runnable chore) {
-        return start(new Backoff(retry, retry), pace, name, chore);
+    Runnable withDelay(
+            Duration retry, Function<Runnable, Duration> nextDelay, String name, Runnable task) {
+        return start(new Backoff(retry, retry), nextDelay, name, task);
     }
 
     /** A task that keeps failing runs up to four times less often. */
@@ -69,7 +71,7 @@ final class Chores implements AutoCloseable {
     }
 
     private Runnable start(
-            Backoff retry, Function<Runnable, Duration> pace, String name, Runnable chore) {
+            Backoff retry, Function<Runnable, Duration> nextDelay, String name, Runnable task) {
         Semaphore due = new Semaphore(0);
         Runnable wake = due::release;
         threads.add(
@@ -80,7 +82,8 @@ final class Chores implements AutoCloseable {
                             Duration next;
                             do {
                                 due.drainPermits();
-                                Optional<Duration> done = once(name, chore, () -> pace.apply(wake));
+                                Optional<Duration> done =
+                                        runOnce(name, task, () -> nextDelay.apply(wake));
                                 done.ifPresent(_ -> retry.reset());
                                 next = done.orElseGet(retry::next);
                             } while (!pause(due, next));
@@ -89,14 +92,14 @@ final class Chores implements AutoCloseable {
     }
 
     /** Returns the pause; empty if it failed. */
-    private Optional<Duration> once(String name, Runnable chore, Supplier<Duration> pause) {
+    private Optional<Duration> runOnce(String name, Runnable task, Supplier<Duration> pause) {
         try {
-            chore.run();
-            groupAnswers(name);
+            task.run();
+            groupAvailable(name);
             return Optional.of(pause.get());
         } catch (StorageException e) {
             if (e.code() == ErrorCode.UNAVAILABLE) {
-                groupIsSilent(name, e);
+                groupUnavailable(name, e);
             } else {
                 LOG.warn("{}: {}", name, e.getMessage());
             }
@@ -108,14 +111,14 @@ final class Chores implements AutoCloseable {
     }
 
     /** All of them wait for the metadata group, again and again: that is one event. */
-    private synchronized void groupIsSilent(String name, StorageException e) {
+    private synchronized void groupUnavailable(String name, StorageException e) {
         if (waiting.isEmpty()) {
             LOG.warn("{}", e.getMessage());
         }
         waiting.add(name);
     }
 
-    private synchronized void groupAnswers(String name) {
+    private synchronized void groupAvailable(String name) {
         if (waiting.remove(name) && waiting.isEmpty()) {
             LOG.info("the metadata group answers again");
         }

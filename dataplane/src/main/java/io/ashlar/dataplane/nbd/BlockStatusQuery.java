@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Asks a volume how a range begins in each of some metadata contexts, one after the other. */
-final class StatusInquiry implements Reply<List<Allocation>> {
+final class BlockStatusQuery implements Reply<List<Allocation>> {
 
     private final AttachedVolume volume;
     private final RequestHeader request;
@@ -21,7 +21,7 @@ final class StatusInquiry implements Reply<List<Allocation>> {
     private final Reply<List<ContextStatus>> reply;
     private final List<ContextStatus> found = new ArrayList<>();
 
-    private StatusInquiry(
+    private BlockStatusQuery(
             AttachedVolume volume,
             RequestHeader request,
             Session session,
@@ -40,7 +40,7 @@ final class StatusInquiry implements Reply<List<Allocation>> {
             Session session,
             List<Integer> ids,
             Reply<List<ContextStatus>> reply) {
-        new StatusInquiry(volume, request, session, ids, reply).ask();
+        new BlockStatusQuery(volume, request, session, ids, reply).ask();
     }
 
     private String context() {

@@ -14,30 +14,30 @@ import javax.net.ssl.SSLSessionContext;
  * certificate, so a session must not outlive the authority that was believed when it began.
  * Thread-safe.
  */
-final class LatestContext extends SslContext {
+final class ReloadingSslContext extends SslContext {
 
-    private record Made(int readings, SslContext context) {}
+    private record Built(int readings, SslContext context) {}
 
     private final TlsFiles files;
-    private final Supplier<SslContext> maker;
-    private volatile Made made;
+    private final Supplier<SslContext> factory;
+    private volatile Built built;
 
-    LatestContext(TlsFiles files, Supplier<SslContext> maker) {
+    ReloadingSslContext(TlsFiles files, Supplier<SslContext> factory) {
         this.files = files;
-        this.maker = maker;
-        this.made = make();
+        this.factory = factory;
+        this.built = build();
     }
 
-    private Made make() {
+    private Built build() {
         int readings = files.readings(); // before: one too many does no harm
-        return new Made(readings, maker.get());
+        return new Built(readings, factory.get());
     }
 
     private SslContext latest() {
-        Made now = made;
+        Built now = built;
         if (now.readings != files.readings()) {
-            now = make();
-            made = now;
+            now = build();
+            built = now;
         }
         return now.context;
     }

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The places of snapshots: id, epoch and seq of each. */
-final class CutCodec {
+final class SnapshotPointCodec {
 
     private static final int BYTES = 3 * Long.BYTES;
 
-    private CutCodec() {}
+    private SnapshotPointCodec() {}
 
     static void put(FrameWriter out, Cut cut) {
         out.i64(cut.snapshot().value()).i64(cut.at().epoch()).i64(cut.at().seq());

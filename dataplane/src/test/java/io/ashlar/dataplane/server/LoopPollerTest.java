@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-final class LoopSurveyTest {
+final class LoopPollerTest {
     private final CompletableFuture<Integer> hung = new CompletableFuture<>();
     private int questions;
-    private final LoopSurvey<Integer> survey =
-            new LoopSurvey<>(
+    private final LoopPoller<Integer> survey =
+            new LoopPoller<>(
                     () -> List.of(CompletableFuture.completedFuture(++questions), hung),
                     Duration.ofMillis(1));
 
     @Test
-    void aLoopThatHangsIsAskedOnceAndHoldsNobodyUp() {
+    void aHungLoopIsQueriedOnceAndDoesNotBlockTheCaller() {
         assertEquals(Optional.empty(), survey.read());
         assertEquals(Optional.empty(), survey.read());
 

@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.nbd;
 
 /** What a transmission asks of its connection. */
-interface Line {
+interface ClientConnection {
 
     /** Read from the socket, or leave what comes in the kernel. */
     void reading(boolean wanted);

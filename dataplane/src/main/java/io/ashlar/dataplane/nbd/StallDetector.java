@@ -4,7 +4,7 @@ package io.ashlar.dataplane.nbd;
  * Whether a connection moves the bytes that it holds, judged from one look to the next; costs
  * nothing in between. Confined to its loop.
  */
-final class Pace {
+final class StallDetector {
 
     /** Less than this within the stall time is no progress. */
     static final int MIN_BYTES = 1 << 20;

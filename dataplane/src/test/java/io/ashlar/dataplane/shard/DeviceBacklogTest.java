@@ -13,11 +13,11 @@ import io.ashlar.dataplane.store.StoreRequest;
 import org.junit.jupiter.api.Test;
 
 /** A disk that hangs does not keep all that is written to this server in memory. */
-class BacklogTest {
+class DeviceBacklogTest {
 
     @Test
     void refusesWhatIsBeyondItsBoundAndOnlyThat() {
-        Backlog backlog = new Backlog(100);
+        DeviceBacklog backlog = new DeviceBacklog(100);
         assertTrue(backlog.take(150), "one alone");
         assertFalse(backlog.take(1));
         assertTrue(backlog.take(0), "what brings nothing");
@@ -33,7 +33,7 @@ class BacklogTest {
     void countsTheBytesOfWrites() {
         Change change = new Change.Data(new BlockRange(0, 2), Payload.zeros(2));
         JournalRecord record = new JournalRecord.Write(new Position(1, 1), change, 0);
-        assertEquals(8192, Backlog.bytes(new StoreRequest.Append(record)));
-        assertEquals(0, Backlog.bytes(new StoreRequest.Sync()));
+        assertEquals(8192, DeviceBacklog.bytes(new StoreRequest.Append(record)));
+        assertEquals(0, DeviceBacklog.bytes(new StoreRequest.Sync()));
     }
 }

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * address, behind a firewall, with a certificate for another name. Thread-safe; time is passed in,
  * as nanoseconds of any monotonic clock.
  */
-final class ReachCheck implements AutoCloseable {
+final class ReachabilityCheck implements AutoCloseable {
 
     /** Connects until it is told to end. */
     interface Dialler {
@@ -34,77 +34,77 @@ final class ReachCheck implements AutoCloseable {
     }
 
     /** Between looks at one that was reached. */
-    private static final long WELL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long HEALTHY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long FAILED_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What is shorter may be a restart, or a machine that is busy. */
-    static final long TOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long REPORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final int MOST_AT_ONCE = 8;
+    private static final int MAX_PER_POLL = 8;
 
     private final ServerId self;
     private final Dialler dialler;
-    private final Map<ServerId, Neighbour> neighbours = new HashMap<>();
+    private final Map<ServerId, Target> targets = new HashMap<>();
 
-    ReachCheck(ServerId self, Dialler dialler) {
+    ReachabilityCheck(ServerId self, Dialler dialler) {
         this.self = self;
         this.dialler = dialler;
     }
 
     /** Connects to those whose turn it is, of the servers that the group calls alive. */
-    synchronized void look(List<ServerRow> servers, long now) {
-        Map<ServerId, ServerRow> living = new HashMap<>();
+    synchronized void poll(List<ServerRow> servers, long now) {
+        Map<ServerId, ServerRow> alive = new HashMap<>();
         servers.stream()
                 .filter(row -> row.state() == ServerState.ALIVE && !row.id().equals(self))
-                .forEach(row -> living.put(row.id(), row));
-        neighbours
-                .values()
+                .forEach(row -> alive.put(row.id(), row));
+        targets.values()
                 .removeIf(known -> {
-                    ServerRow row = living.get(known.row.id());
-                    boolean another =
+                    ServerRow row = alive.get(known.row.id());
+                    boolean replaced =
                             row == null
                                     || row.nonce() != known.row.nonce()
                                     || !row.peerAddress().equals(known.row.peerAddress());
-                    if (another) {
-                        known.hangUp();
+                    if (replaced) {
+                        known.disconnect();
                     }
-                    return another;
+                    return replaced;
                 });
-        living.values()
-                .forEach(row -> neighbours.computeIfAbsent(row.id(), _ -> new Neighbour(row, now)));
-        neighbours.values().stream()
+        alive.values().forEach(row -> targets.computeIfAbsent(row.id(), _ -> new Target(row, now)));
+        targets.values().stream()
                 .filter(n -> n.isDue(now))
                 .sorted(Comparator.comparingLong(n -> n.next - now))
-                .limit(MOST_AT_ONCE)
+                .limit(MAX_PER_POLL)
                 .toList()
-                .forEach(n -> call(n, now));
+                .forEach(n -> attempt(n, now));
     }
 
-    private void call(Neighbour neighbour, long now) {
-        Call call = new Call(neighbour, now);
-        neighbour.call = Optional.of(call);
-        call.end.complete(dialler.dial(neighbour.row, call));
+    private void attempt(Target target, long now) {
+        Attempt attempt = new Attempt(target, now);
+        target.attempt = Optional.of(attempt);
+        attempt.end.complete(dialler.dial(target.row, attempt));
     }
 
-    private synchronized void ended(Call call, Optional<String> failure) {
-        Neighbour neighbour = call.neighbour;
-        if (neighbour.call.filter(call::equals).isEmpty()) {
+    private synchronized void ended(Attempt attempt, Optional<String> failure) {
+        Target target = attempt.target;
+        if (target.attempt.filter(attempt::equals).isEmpty()) {
             return;
         }
-        neighbour.hangUp();
-        neighbour.next = call.began + (failure.isPresent() ? FAILED_NANOS : WELL_NANOS);
-        neighbour.missingSince = failure.map(_ -> neighbour.missingSince.orElse(call.began));
-        failure.ifPresent(reason -> neighbour.reason = reason);
+        target.disconnect();
+        target.next =
+                attempt.began
+                        + (failure.isPresent() ? RETRY_INTERVAL_NANOS : HEALTHY_INTERVAL_NANOS);
+        target.missingSince = failure.map(_ -> target.missingSince.orElse(attempt.began));
+        failure.ifPresent(reason -> target.reason = reason);
     }
 
     /** The living servers that have not let this one in for a while. */
     synchronized List<ServerReport.Unreached> unreached(long now) {
         List<ServerReport.Unreached> unreached = new ArrayList<>();
-        for (Neighbour n : neighbours.values()) {
+        for (Target n : targets.values()) {
             n.missingSince
                     .map(since -> now - since)
-                    .filter(nanos -> nanos >= TOLD_NANOS)
+                    .filter(nanos -> nanos >= REPORT_AFTER_NANOS)
                     .ifPresent(nanos ->
                             unreached.add(
                                     new ServerReport.Unreached(
@@ -118,43 +118,43 @@ final class ReachCheck implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        neighbours.values().forEach(Neighbour::hangUp);
-        neighbours.clear();
+        targets.values().forEach(Target::disconnect);
+        targets.clear();
     }
 
     /** Another server, as long as it is the same process at the same address. */
-    private static final class Neighbour {
+    private static final class Target {
         private final ServerRow row;
         private long next;
-        private Optional<Call> call = Optional.empty();
+        private Optional<Attempt> attempt = Optional.empty();
         private Optional<Long> missingSince = Optional.empty();
         private String reason = "";
 
-        Neighbour(ServerRow row, long next) {
+        Target(ServerRow row, long next) {
             this.row = row;
             this.next = next;
         }
 
         boolean isDue(long now) {
-            return call.isEmpty() && now - next >= 0;
+            return attempt.isEmpty() && now - next >= 0;
         }
 
-        void hangUp() {
-            call.ifPresent(under -> {
-                var _ = under.end.thenAccept(Runnable::run);
+        void disconnect() {
+            attempt.ifPresent(current -> {
+                var _ = current.end.thenAccept(Runnable::run);
             });
-            call = Optional.empty();
+            attempt = Optional.empty();
         }
     }
 
     /** One attempt: over when the other has said hello, or has not. */
-    private final class Call implements LinkHandler<ToPeer, FromPeer> {
-        private final Neighbour neighbour;
+    private final class Attempt implements LinkHandler<ToPeer, FromPeer> {
+        private final Target target;
         private final long began;
         private final CompletableFuture<Runnable> end = new CompletableFuture<>();
 
-        Call(Neighbour neighbour, long began) {
-            this.neighbour = neighbour;
+        Attempt(Target target, long began) {
+            this.target = target;
             this.began = began;
         }
 

@@ -21,14 +21,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-final class ChoresTest {
+final class PeriodicTasksTest {
 
     /** A heartbeat that ends with its first surprise ends the server for the cluster. */
     @Test
-    void aChoreThatFailsIsDoneAgain() throws InterruptedException {
+    void retriesAFailedTask() throws InterruptedException {
         CountDownLatch times = new CountDownLatch(3);
-        try (Chores chores = new Chores()) {
-            chores.every(
+        try (PeriodicTasks tasks = new PeriodicTasks()) {
+            tasks.every(
                     Duration.ofMillis(1),
                     "surprising",
                     () -> {
@@ -45,12 +45,12 @@ final class ChoresTest {
     }
 
     @Test
-    void aChoreIsDoneAtOnceWhenItIsDue() throws InterruptedException {
+    void runsATaskAtOnceWhenTriggered() throws InterruptedException {
         CountDownLatch first = new CountDownLatch(1);
         CountDownLatch second = new CountDownLatch(2);
-        try (Chores chores = new Chores()) {
+        try (PeriodicTasks tasks = new PeriodicTasks()) {
             Runnable atOnce =
-                    chores.every(
+                    tasks.every(
                             Duration.ofDays(1),
                             "rare",
                             () -> {
@@ -65,15 +65,15 @@ final class ChoresTest {
 
     /** Beside one that is needed, and done a hundred times meanwhile. */
     @Test
-    void aChoreRestsWhileItIsNotNeededAndGoesOnWhenItIsWoken() throws InterruptedException {
+    void anIdleTaskResumesWhenTriggered() throws InterruptedException {
         Semaphore done = new Semaphore(0);
         AtomicBoolean needed = new AtomicBoolean();
         CountDownLatch others = new CountDownLatch(100);
-        try (Chores chores = new Chores()) {
+        try (PeriodicTasks tasks = new PeriodicTasks()) {
             Duration period = Duration.ofMillis(1);
-            Runnable wake = chores.whileNeeded(period, needed::get, "resting", done::release);
+            Runnable wake = tasks.whileNeeded(period, needed::get, "resting", done::release);
             assertTrue(done.tryAcquire(20, TimeUnit.SECONDS));
-            chores.every(period, "other", others::countDown);
+            tasks.every(period, "other", others::countDown);
             assertTrue(others.await(20, TimeUnit.SECONDS));
             assertEquals(0, done.availablePermits());
 
@@ -85,19 +85,19 @@ final class ChoresTest {
 
     /** Each chore meets the silence again and again; an operator reads of it once. */
     @Test
-    void aSilentGroupIsOneLineAndItsReturnAnother() throws InterruptedException {
-        Logger logger = (Logger) LoggerFactory.getLogger(Chores.class);
+    void logsAnOutageAndItsEndOnceEach() throws InterruptedException {
+        Logger logger = (Logger) LoggerFactory.getLogger(PeriodicTasks.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Level before = logger.getLevel();
         logger.setLevel(Level.INFO);
         logger.addAppender(lines);
         CountDownLatch done = new CountDownLatch(2);
-        try (Chores chores = new Chores()) {
+        try (PeriodicTasks tasks = new PeriodicTasks()) {
             CyclicBarrier together = new CyclicBarrier(2);
             for (String name : List.of("heartbeat", "plans")) {
                 AtomicInteger times = new AtomicInteger();
-                chores.every(
+                tasks.every(
                         Duration.ofMillis(1),
                         name,
                         () -> {

@@ -16,16 +16,16 @@ import java.time.Duration;
  * server. What it had sent here must not be executed after that (nbd.md, "Clients that went
  * elsewhere").
  */
-final class Contact {
+final class ClientSocket {
 
     /** Out of touch in so many looks on end: one may fall between a probe and its answer. */
-    private static final int LOOKS = 2;
+    private static final int CHECKS = 2;
 
     /**
      * The kernel has asked so often without an answer. One of two questions half a second apart is
      * left without one by a well kernel, too, when its window is closed (tcp_invalid_ratelimit).
      */
-    private static final int QUESTIONS = 2;
+    private static final int UNANSWERED_PROBES = 2;
 
     /** With less unread, the client's kernel is free to send what it has. */
     private static final int CONGESTED_BYTES = 16 << 10;
@@ -33,21 +33,21 @@ final class Contact {
     private final Channel channel;
     private final long silenceMillis;
     private final EpollTcpInfo tcp = new EpollTcpInfo();
-    private int silentLooks;
+    private int silentChecks;
 
     /**
      * Of a connected channel.
      *
      * @param silence for which the client's machine may acknowledge nothing
      */
-    Contact(Channel channel, Duration silence) {
+    ClientSocket(Channel channel, Duration silence) {
         this.channel = channel;
         this.silenceMillis = silence.toMillis();
     }
 
     /** How often to look. */
     static Duration interval(Duration silence) {
-        return Durations.times(silence, 1, 2L * (LOOKS + 1));
+        return Durations.times(silence, 1, 2L * (CHECKS + 1));
     }
 
     /** Whether the client has closed the connection, behind whatever it had sent before. */
@@ -83,18 +83,18 @@ final class Contact {
      * Looks whether the client's machine has been asked, and has not answered for too long. A
      * client that is merely busy, or reads no replies, is not out of touch: its kernel answers.
      */
-    boolean outOfTouch() {
+    boolean unresponsive() {
         if (!(channel instanceof EpollSocketChannel socket) || !socket.isActive()) {
             return false;
         }
         socket.tcpInfo(tcp);
-        boolean asked = Math.max(tcp.retransmits(), tcp.probes()) >= QUESTIONS;
-        silentLooks = asked && tcp.lastAckRecv() > silenceMillis ? silentLooks + 1 : 0;
-        return silentLooks >= LOOKS;
+        boolean asked = Math.max(tcp.retransmits(), tcp.probes()) >= UNANSWERED_PROBES;
+        silentChecks = asked && tcp.lastAckRecv() > silenceMillis ? silentChecks + 1 : 0;
+        return silentChecks >= CHECKS;
     }
 
     /** What it may still send over this connection is to be refused by the kernel. */
-    void cut() {
+    void reset() {
         if (channel.config() instanceof SocketChannelConfig) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
         }

@@ -14,7 +14,7 @@ import io.ashlar.dataplane.volume.Reply;
  * @param startNanos when
  * @param answer turns the volume's result into the client's reply
  */
-record Exchange<T>(
+record InFlightRequest<T>(
         Transmission transmission,
         RequestHeader request,
         long cost,
@@ -24,7 +24,7 @@ record Exchange<T>(
 
     /** Sends the reply to a request that worked. */
     interface Answer<T> {
-        void send(Transmission transmission, Exchange<T> exchange, T result);
+        void send(Transmission transmission, InFlightRequest<T> exchange, T result);
     }
 
     @Override

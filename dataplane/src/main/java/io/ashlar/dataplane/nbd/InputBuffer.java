@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * Bytes received and not yet consumed, in order; owns the buffers. Passes from the handshake to the
  * transmission phase, so that nothing a hasty client sent is lost.
  */
-final class Inflow {
+final class InputBuffer {
 
     private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>();
 

@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
  * Sends in-sync set changes of many extents as one command: whatever has gathered while the last
  * one was under way. The loss of a server with ten thousand mirrors is a handful of log entries.
  */
-final class Proposals implements AutoCloseable {
+final class MemberChangeBatcher implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberChangeBatcher.class);
     private static final int BATCH = 1000;
 
     private record Proposal(
@@ -38,7 +38,7 @@ final class Proposals implements AutoCloseable {
     private final Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofSeconds(1));
     private final Thread sender;
 
-    Proposals(Function<Command, Answer> submit) {
+    MemberChangeBatcher(Function<Command, Answer> submit) {
         this.submit = submit;
         this.sender = Thread.ofVirtual().name("proposals").start(this::send);
     }

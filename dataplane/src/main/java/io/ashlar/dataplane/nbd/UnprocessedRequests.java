@@ -10,7 +10,7 @@ import io.netty.buffer.ByteBuf;
  * What a client has sent and nobody has executed when it closes its side: gone through to find out
  * how the client takes its leave.
  */
-final class LastWords {
+final class UnprocessedRequests {
 
     private final Dialect dialect;
     private final RequestReader reader;
@@ -24,25 +24,25 @@ final class LastWords {
      * @param reader at the place where the words begin; it is used up
      * @param unanswered whether a request before them has no answer
      */
-    LastWords(Dialect dialect, RequestReader reader, boolean unanswered) {
+    UnprocessedRequests(Dialect dialect, RequestReader reader, boolean unanswered) {
         this.dialect = dialect;
         this.reader = reader;
         this.unanswered = unanswered;
     }
 
     /** The next bytes; they are consumed. */
-    void hear(ByteBuf in) {
+    void scan(ByteBuf in) {
         while (in.isReadable() && !disconnects && !broken) {
             switch (reader.next(in)) {
                 case STARVED, PAYLOAD -> {}
-                case HEADER -> hear(reader.header());
+                case HEADER -> scan(reader.header());
                 case BROKEN -> broken = true;
             }
         }
     }
 
     /** The next request, whose payload is yet to come. */
-    void hear(RequestHeader request) {
+    void scan(RequestHeader request) {
         if (request.is(Command.DISC)) {
             disconnects = true;
             return;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** What all connections of a server share. Thread-safe. */
-record Service(
+record ServerContext(
         VolumeDirectory directory,
         AccessRules rules,
         Optional<SslContext> tls,
@@ -17,11 +17,11 @@ record Service(
         NbdMetrics metrics,
         HandshakeGate gate,
         ByteBudget budget,
-        Neighbours neighbours,
+        VolumeActivity activity,
         Map<EventLoop, BytePool> pools,
         Map<EventLoop, Wakefulness> watched) {
 
-    static Service of(
+    static ServerContext of(
             VolumeDirectory directory,
             AccessRules rules,
             Optional<SslContext> tls,
@@ -34,7 +34,7 @@ record Service(
                         limits.ownBytes(),
                         limits.spareBytes(),
                         metrics.payloadBytes());
-        return new Service(
+        return new ServerContext(
                 directory,
                 rules,
                 tls,
@@ -42,7 +42,7 @@ record Service(
                 metrics,
                 gate,
                 budget,
-                new Neighbours(),
+                new VolumeActivity(),
                 new ConcurrentHashMap<>(),
                 new ConcurrentHashMap<>());
     }

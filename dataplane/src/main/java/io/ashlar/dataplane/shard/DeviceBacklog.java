@@ -10,20 +10,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * Bytes that wait for this server's devices. Each server that writes here has a bound of its own,
  * but a disk that hangs keeps what all of them have sent. Thread-safe.
  */
-final class Backlog {
+final class DeviceBacklog {
 
     private final AtomicLong waiting = new AtomicLong();
-    private final long most;
+    private final long maxBytes;
 
     /** With a bound; a single request goes beyond it. */
-    Backlog(long most) {
-        this.most = most;
+    DeviceBacklog(long maxBytes) {
+        this.maxBytes = maxBytes;
     }
 
     /** Takes a request's bytes, or refuses them. */
     boolean take(long bytes) {
         long before = waiting.getAndAdd(bytes);
-        if (bytes == 0 || before == 0 || before + bytes <= most) {
+        if (bytes == 0 || before == 0 || before + bytes <= maxBytes) {
             return true;
         }
         waiting.addAndGet(-bytes);

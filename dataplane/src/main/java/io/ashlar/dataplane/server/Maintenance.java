@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The chores of a storage server. */
-final class Upkeep {
+final class Maintenance {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+    private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
 
     /** How often at least, whether mirrors or snapshots have gone or not. */
     private static final Duration LIST_PLACED = Duration.ofMinutes(1);
@@ -49,7 +49,7 @@ final class Upkeep {
     private long nextList = System.nanoTime();
     private int devicesListed;
 
-    Upkeep(
+    Maintenance(
             ServerId self,
             MetadataClient client,
             List<Shard> shards,
@@ -77,7 +77,9 @@ final class Upkeep {
                 // Again and again: each registration of the server says that its devices are well.
                 Answer answer = client.submit(new Command.ReportDevice(self, store.device(), true));
                 if (answer instanceof Answer.Done && reported.add(store.device())) {
-                    LOG.error("{}; its mirrors will be rebuilt on other devices", store.failure().get());
+                    LOG.error(
+                            "{}; its mirrors will be rebuilt on other devices",
+                            store.failure().get());
                 }
             }
         }
@@ -102,7 +104,7 @@ final class Upkeep {
     }
 
     /** Takes over volumes that nobody coordinates, so that their mirrors come back. */
-    void careForNeglected() {
+    void takeOverUncoordinated() {
         if (notices.work()
                 && client.ask(new Query.ListNeglected(self)) instanceof Answer.Volumes found) {
             for (VolumeRow volume : found.volumes()) {

@@ -7,9 +7,9 @@ import io.ashlar.dataplane.message.RaggedBytes;
  * Bytes of any length: whole blocks are the payload, with their checksums; the bytes before and
  * after them stand in the body, which has one checksum for all of it.
  */
-final class RaggedCodec {
+final class UnalignedBytesCodec {
 
-    private RaggedCodec() {}
+    private UnalignedBytesCodec() {}
 
     static void put(FrameWriter out, RaggedBytes bytes, boolean flag) {
         if (bytes.length() > WireCodec.MAX_BLOCKS * Blocks.SIZE) {

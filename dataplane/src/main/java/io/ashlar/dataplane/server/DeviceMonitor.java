@@ -16,18 +16,18 @@ import org.slf4j.LoggerFactory;
  * Asks a device now and then how it is, without waiting for it: its disk may hang. Says once when
  * it is full, and once when it no longer is.
  */
-final class DeviceWatch {
+final class DeviceMonitor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeviceWatch.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceMonitor.class);
 
     /** With less, hardly any write finds space. */
     private static final long FULL_BYTES = 1L << 20;
 
     /** A full device is one until it has this part of its capacity free. */
-    private static final int FREE_AGAIN_PART = 64;
+    private static final int FREE_AGAIN_DIVISOR = 64;
 
     /** A busy device answers later than at once. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final LogStore store;
     private final Path directory;
@@ -37,7 +37,7 @@ final class DeviceWatch {
     private volatile boolean answered = true;
     private boolean full;
 
-    DeviceWatch(LogStore store, Path directory, ScrubMetrics scrub) {
+    DeviceMonitor(LogStore store, Path directory, ScrubMetrics scrub) {
         this.store = store;
         this.directory = directory;
         this.scrub = scrub;
@@ -49,7 +49,7 @@ final class DeviceWatch {
     }
 
     /** Called again and again, by one thread. */
-    void look() {
+    void poll() {
         if (answered) {
             answered = false;
             asked = System.nanoTime();
@@ -58,16 +58,16 @@ final class DeviceWatch {
                 answered = true;
             });
         }
-        tellIfFull(store.roomBytes());
+        logIfFull(store.roomBytes());
     }
 
-    private void tellIfFull(long free) {
+    private void logIfFull(long free) {
         if (!full && free < FULL_BYTES) {
             full = true;
             LOG.error(
                     "device {} is full: writes to volumes with a mirror on it fail with ENOSPC; trim or delete volumes, or add a device",
                     directory);
-        } else if (full && free >= FULL_BYTES + store.capacityBytes() / FREE_AGAIN_PART) {
+        } else if (full && free >= FULL_BYTES + store.capacityBytes() / FREE_AGAIN_DIVISOR) {
             full = false;
             LOG.info("device {} has space again: {}", directory, new ByteSize(free));
         }
@@ -94,7 +94,7 @@ final class DeviceWatch {
                 store.directBytes(),
                 use.syncs(),
                 store.failure().isPresent(),
-                silent > PATIENCE_NANOS ? silent / 1e9 : 0,
+                silent > UNRESPONSIVE_NANOS ? silent / 1e9 : 0,
                 scrub.ageSeconds(System.currentTimeMillis()),
                 scrub.badBlocks());
     }
