@@ -26,7 +26,6 @@ final class ServerMetrics {
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
-    private final List<Shard> shards;
     private final LoopPoller<ShardReading> loops;
     private final Metrics metrics;
     private final Supplier<Map<String, ClientTotals>> clients;
@@ -37,7 +36,6 @@ final class ServerMetrics {
 
     ServerMetrics(
             Metrics metrics, List<Shard> shards, Supplier<Map<String, ClientTotals>> clients) {
-        this.shards = shards;
         this.clients = clients;
         this.metrics = metrics;
         this.loops =
