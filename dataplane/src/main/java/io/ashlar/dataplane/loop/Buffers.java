@@ -6,14 +6,16 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 
 /**
- * The memory through which sockets are read and written. Netty's own choice pools nothing above 16
- * KiB in a heap as small as a server's: each larger buffer would be allocated, cleared and freed.
+ * The buffer pool for socket I/O. With a heap as small as a server's, Netty's default allocator
+ * pools nothing above 16 KiB, so each larger buffer would be allocated, zeroed and freed.
  */
 public final class Buffers {
 
     private static final int PAGE_BYTES = 8 << 10;
 
-    /** Chunks of 4 MiB: one holds a busy loop's buffers. Any further one is freed when empty. */
+    /**
+     * Chunks of 4 MiB. One holds a busy loop's buffers, and further chunks are freed when empty.
+     */
     private static final int CHUNK_ORDER = 9;
 
     private static final int ARENAS = Math.min(16, Runtime.getRuntime().availableProcessors());
@@ -31,26 +33,29 @@ public final class Buffers {
                     CACHED_NORMAL,
                     /* useCacheForAllThreads= */ false);
 
-    /** Of one read from a link: four times Netty's default, for a tenth less CPU. */
+    /** The largest read from a link. Four times Netty's default, which saves 10% CPU. */
     private static final int LINK_READ_BYTES = 256 << 10;
 
-    /** Each of thousands of clients may hold one while it waits for room. */
+    /**
+     * The largest read from a client. Each of thousands of blocked clients may hold one such
+     * buffer.
+     */
     private static final int CLIENT_READ_BYTES = 64 << 10;
 
-    /** A block and its header come in one read, however short the messages before it were. */
+    /** Fits a block and its header in one read, however short the previous messages were. */
     private static final int MIN_READ_BYTES = 8 << 10;
 
-    /** Then the loop's other channels have their turn. */
+    /** The most bytes read from one channel before the loop serves the others. */
     private static final int TURN_BYTES = 512 << 10;
 
     private Buffers() {}
 
-    /** Has a link between servers use them; before its first read. */
+    /** Configures a link between servers. Call before its first read. */
     public static void useForLink(Channel channel) {
         use(channel, LINK_READ_BYTES);
     }
 
-    /** The same for a client's connection. */
+    /** Configures a client connection. Call before its first read. */
     public static void useForClient(Channel channel) {
         use(channel, CLIENT_READ_BYTES);
     }

@@ -15,28 +15,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop that lends its thread, between two turns, to a call that hardly ever blocks. Waking
- * another thread for a small write, and being woken by it, costs more than the write. If the call
- * blocks after all, a guard runs the loop until it has returned.
+ * An event loop that lends its thread, between two iterations, to a call that rarely blocks. For a
+ * small write, two thread handoffs cost more than the write itself. If the call does block, a guard
+ * thread runs the loop until the call returns (threads.md).
  *
- * <p>At most one thread is {@link #inEventLoop} at a time, and sees all that the one before did.
- * The thread that is lent is not: the call reaches the loop as any other thread would.
+ * <p>At most one thread is {@link #inEventLoop} at a time, and it sees all writes of the previous
+ * one. The lent thread is not in the event loop: the call must submit tasks like any other thread.
  */
 public final class GuardedLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLoop.class);
 
-    /** Between the guard's looks. */
+    /** The interval between the guard's checks. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(17);
 
-    /** A call that has taken so long blocks. It holds the loop up for one look more at most. */
+    /** A call that takes this long counts as blocked. It stalls the loop until the next check. */
     private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    /** Tasks keep sockets waiting no longer. Netty's own 1 s lets a busy server look frozen. */
+    /**
+     * The longest time that tasks may delay socket I/O. With Netty's default of 1 s, a busy server
+     * looks frozen.
+     */
     static final long TASKS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long GUARD_RUNS = -1;
 
-    /** Counts departures and returns, so it is odd during a call. */
+    /**
+     * Incremented when a call starts and when it ends, so it is odd during a call. It is {@link
+     * #GUARD_RUNS} while the guard runs the loop.
+     */
     private final AtomicLong loanState = new AtomicLong();
 
     private final Semaphore handedBack = new Semaphore(0);
@@ -58,7 +64,8 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
     }
 
     /**
-     * Has {@code call} run after this turn's tasks; false if no thread is to spare. On the loop.
+     * Schedules {@code call} to run after this iteration's tasks. Returns false if a call is
+     * already scheduled or running, or if the loop is shutting down. Call on the loop.
      */
     public boolean lend(Runnable call) {
         if (borrower != null || loanState.get() == GUARD_RUNS || isShuttingDown()) {
@@ -100,7 +107,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
         return super.runIo();
     }
 
-    /** Netty waits for sockets only while this is false. */
+    /** Netty blocks on its sockets only while this is false. */
     @Override
     protected boolean hasTasks() {
         return super.hasTasks() || borrower != null || wantedBack;
@@ -126,7 +133,7 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
         }
         runAllTasks(TASKS_NANOS);
         if (isShuttingDown()) {
-            execute(() -> {}); // the task that was to wake it may just have been taken
+            execute(() -> {}); // the task meant to wake the loop may just have been consumed
         }
     }
 
@@ -163,7 +170,8 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
             try {
                 super.runIo();
                 runAllTasks(TASKS_NANOS);
-            } catch (RuntimeException | Error e) { // thrown on, nobody would ever run the loop
+            } catch (RuntimeException
+                    | Error e) { // if the guard died, the loop would never run again
                 LOG.error("an event loop iteration failed on the guard thread", e);
             }
         }

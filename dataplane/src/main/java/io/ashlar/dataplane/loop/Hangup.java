@@ -14,13 +14,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Whether the other end of a socket has closed, whatever lies before the close and is not read yet.
- * A loop learns of a close only when it has read all of that, and of a reset after a close only
- * when it writes. Linux, poll(2).
+ * Detects with poll(2) that the remote end has closed a socket, even if unread data precedes the
+ * close. An event loop sees a close only after it has read all that data, and sees a reset after a
+ * close only when it writes. Linux only.
  */
 public final class Hangup {
 
-    /** {@code struct pollfd}: a descriptor, the events asked for, those that came. */
+    /** The size of {@code struct pollfd}: {@code fd}, {@code events} and {@code revents}. */
     private static final long POLLFD_BYTES = 8;
 
     private static final long EVENTS_AT = 4;
@@ -41,31 +41,31 @@ public final class Hangup {
 
     private Hangup() {}
 
-    @SuppressWarnings("restricted") // the functions above, with their types
+    @SuppressWarnings("restricted") // links the functions above, with their exact signatures
     private static MethodHandle function(
             String name, FunctionDescriptor type, Linker.Option... options) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, options);
     }
 
-    /** Whether it has; false where that cannot be learnt, on loops of the JDK's selector. */
+    /** Returns whether the remote end has closed or reset the socket. Always false with NIO. */
     public static boolean of(Channel channel) {
         return hasEvents(channel, (short) (CLOSED_BY_PEER | BROKEN));
     }
 
-    /** Whether it neither sends nor receives any more. */
+    /** Returns whether the connection is closed in both directions, or has an error. */
     public static boolean both(Channel channel) {
         return hasEvents(channel, BROKEN);
     }
 
-    /** How many bytes the kernel holds unread: behind a full buffer no close arrives. */
+    /** Returns the unread bytes in the kernel. A close cannot arrive while that buffer is full. */
     public static int unread(UnixChannel channel) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(JAVA_INT);
             int failed = (int) IOCTL.invokeExact(channel.fd().intValue(), FIONREAD, bytes);
             return failed == 0 ? bytes.get(JAVA_INT, 0) : 0;
         } catch (Throwable e) {
-            throw new IllegalStateException("ioctl", e); // it throws nothing; its handle might
+            throw new IllegalStateException("ioctl", e); // invokeExact declares Throwable
         }
     }
 
@@ -83,7 +83,7 @@ public final class Hangup {
             int ready = (int) POLL.invokeExact(socket, 1L, 0);
             return ready > 0 ? socket.get(JAVA_SHORT, REVENTS_AT) : 0;
         } catch (Throwable e) {
-            throw new IllegalStateException("poll", e); // it throws nothing; its handle might
+            throw new IllegalStateException("poll", e); // invokeExact declares Throwable
         }
     }
 }

@@ -26,9 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The kinds of event loops. Linux' own is preferred: waking a loop of the JDK's selector from
- * another thread, which every disk operation does, takes six system calls more (README.md, "Event
- * loops").
+ * The Netty transport of event loops and sockets. Epoll is preferred: waking an NIO loop from
+ * another thread, as disk completions do, takes six more system calls.
  */
 public enum Transport {
     EPOLL(
@@ -50,19 +49,22 @@ public enum Transport {
         this.listeningLocally = listeningLocally;
     }
 
-    /** The better one of those that work on this machine. */
+    /** Returns epoll if it is available, and NIO otherwise. */
     public static Transport best() {
         return Epoll.isAvailable() ? EPOLL : NIO;
     }
 
-    /** What these loops are. */
+    /** Returns the transport of the given loops. */
     public static Transport of(EventLoopGroup loops) {
         return loops instanceof IoEventLoopGroup group && group.isIoType(EpollIoHandler.class)
                 ? EPOLL
                 : NIO;
     }
 
-    /** New loops, to be shut down by the caller. */
+    /**
+     * Creates loops that can lend their threads ({@link GuardedLoop}). The caller must shut them
+     * down.
+     */
     public EventLoopGroup loops(int count) {
         return new MultiThreadIoEventLoopGroup(
                 count, new DefaultThreadFactory("loop"), handlers()) {
@@ -97,17 +99,17 @@ public enum Transport {
         };
     }
 
-    /** Channels that connect over TCP. */
+    /** Returns the channel class for outgoing TCP connections. */
     public Class<? extends Channel> connecting() {
         return connecting;
     }
 
-    /** Channels that listen on such an address: TCP or a unix socket. */
+    /** Returns the channel class that listens on this kind of address: TCP or a unix socket. */
     public Class<? extends ServerChannel> listening(SocketAddress address) {
         return address instanceof UnixDomainSocketAddress ? listeningLocally : listening;
     }
 
-    /** The address in the form that these channels take. */
+    /** Converts an address to the type that this transport's channels accept. */
     public SocketAddress address(SocketAddress address) {
         return this == EPOLL && address instanceof UnixDomainSocketAddress unix
                 ? new DomainSocketAddress(unix.getPath().toFile())

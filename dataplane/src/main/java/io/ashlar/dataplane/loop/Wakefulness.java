@@ -9,20 +9,20 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Knows when its event loop did not run for a while: the process was frozen, or the machine
- * overwhelmed. What sockets hold then may be old, and those who sent it gone. On the loop, but for
- * the constructor.
+ * Detects that an event loop stalled ("slept"), because the process was frozen or the machine
+ * overloaded. Data in the sockets may then be old, and its senders gone. All methods must be called
+ * on the loop; the constructor need not be.
  *
- * <p>Guarantees, for whatever order the loop wakes up in: what is read before the sleepers are told
- * finds {@link #slept} true.
+ * <p>In whatever order the loop resumes its work, code that reads a socket before the listeners
+ * have run finds {@link #slept} true.
  */
 public final class Wakefulness {
 
-    /** Half a sleep: a loop that is late by the other half may count as one that slept. */
+    /** Half the stall threshold, so a delay of 125 ms may already count as a stall. */
     private static final long TICK_NANOS = Duration.ofMillis(125).toNanos();
 
     /**
-     * Longer than a busy machine often keeps a loop waiting, shorter than any client's patience.
+     * Longer than usual scheduling delays on a busy machine, and shorter than any client's timeout.
      */
     private static final long STALL_NANOS = Duration.ofMillis(250).toNanos();
 
@@ -30,7 +30,7 @@ public final class Wakefulness {
     private final Set<Runnable> listeners = new LinkedHashSet<>();
     private long tickNanos = System.nanoTime();
 
-    /** Watches from now on, until the loop ends. */
+    /** Monitors the loop until it terminates. */
     public Wakefulness(EventLoop loop) {
         this.loop = loop;
         Future<?> _ =
@@ -38,7 +38,7 @@ public final class Wakefulness {
                         this::tick, TICK_NANOS, TICK_NANOS, TimeUnit.NANOSECONDS);
     }
 
-    /** Whether the loop has just begun to run again. */
+    /** Returns whether the loop has just resumed after a stall. */
     public boolean slept() {
         return slept(System.nanoTime());
     }
@@ -47,20 +47,20 @@ public final class Wakefulness {
         return now - tickNanos > STALL_NANOS;
     }
 
-    /** {@code action} is run after every sleep. */
+    /** Runs {@code action} after every stall. */
     public void onWaking(Runnable action) {
         requireLoop();
         listeners.add(action);
     }
 
-    /** It is run no more. */
+    /** Removes an action that was added with {@link #onWaking}. */
     public void forget(Runnable action) {
         requireLoop();
         listeners.remove(action);
     }
 
     private void tick() {
-        long now = System.nanoTime(); // once: a sleep between two looks would go unnoticed
+        long now = System.nanoTime(); // read once: a stall between two reads would be missed
         boolean slept = slept(now);
         tickNanos = now;
         if (slept) {

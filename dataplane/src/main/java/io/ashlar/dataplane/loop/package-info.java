@@ -1,6 +1,9 @@
 /**
- * What event loops run on. One choice for the whole daemon: the loops, and the sockets that live on
- * them, must be of the same kind.
+ * Event loops and their support: the Netty transport, buffer pools, thread lending, and detection
+ * of stalls and closed sockets.
+ *
+ * <p>The transport is chosen once for the whole daemon, because a socket must use the same one as
+ * its loop.
  */
 @NullMarked
 package io.ashlar.dataplane.loop;

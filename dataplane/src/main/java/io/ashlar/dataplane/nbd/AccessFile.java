@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The access rules of a file, as they were read last. Thread-safe. */
+/** Access rules that are loaded from a file and can be reloaded. Thread-safe. */
 public final class AccessFile implements AccessRules, Reloadable {
 
     private final Path path;

@@ -16,18 +16,19 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
 /**
- * Access rules as a list of lines, the first that fits decides, and where none fits there is no
- * access:
+ * An ordered list of access rules. The first matching rule decides; without a match, access is
+ * denied.
  *
  * <pre>
- * # client     volume    what
- * db-1         db-*      rw
- * backup       *         ro
- * anonymous    public    ro
+ * # client   volume   access
+ * db-1       db-*     rw
+ * backup     *        ro
+ * anonymous  public   ro
  * </pre>
  *
- * <p>A client is known by the common name of the certificate that it proved by TLS; {@code
- * anonymous} is one without. {@code *} stands for any characters, {@code none} for no access.
+ * <p>A client is identified by the common name of its verified TLS certificate, and {@code
+ * anonymous} is a client without one. {@code *} matches any characters, and {@code none} denies
+ * access.
  */
 public final class AccessList implements AccessRules {
 
@@ -38,9 +39,9 @@ public final class AccessList implements AccessRules {
     private static final Pattern SPACES = Pattern.compile("\\s+");
 
     /**
-     * A line.
+     * One line of the list.
      *
-     * @param anonymous whether it fits clients without a certificate
+     * @param anonymous whether it matches clients without a certificate
      */
     private record Rule(Glob client, boolean anonymous, Glob volume, Access access) {
 
@@ -52,7 +53,7 @@ public final class AccessList implements AccessRules {
                     access);
         }
 
-        /** Nobody becomes anonymous, or the other way round, by a name in a certificate. */
+        /** A certificate with the common name "anonymous" matches no rule. */
         boolean fits(String name) {
             return name.isEmpty() ? anonymous : !name.equals(ANONYMOUS) && client.matches(name);
         }
@@ -65,9 +66,9 @@ public final class AccessList implements AccessRules {
     }
 
     /**
-     * Reads the lines of a file.
+     * Parses the lines of a file.
      *
-     * @throws IllegalArgumentException naming the line that is no rule
+     * @throws IllegalArgumentException naming the first invalid line
      */
     public static AccessList parse(List<String> lines) {
         try {

@@ -7,16 +7,19 @@ import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 
-/** Decides what a client may do with a volume. Thread-safe, answers at once. */
+/** Decides what a client may do with a volume. Thread-safe and non-blocking. */
 public interface AccessRules {
 
     /** No restriction. */
     AccessRules OPEN = (client, volume) -> Access.READ_WRITE;
 
-    /** Calls {@code action} whenever other rules hold, if they can change. */
+    /** Calls {@code action} whenever the rules are reloaded. */
     default void onChange(Runnable action) {}
 
-    /** Whose rules hold for an export: a snapshot's and a publication's are the volume's. */
+    /**
+     * Returns the volume whose rules apply to an export name, which may name a snapshot or
+     * publication.
+     */
     static String volume(String export) {
         return SnapshotName.of(export)
                 .map(SnapshotName::volume)
@@ -24,14 +27,14 @@ public interface AccessRules {
                 .orElse(export);
     }
 
-    /** What {@code client} may do with the volume of this name, which need not exist. */
+    /** Returns the access of {@code client} to the named volume, which need not exist. */
     Access access(Client client, String volume);
 
     /**
-     * A client as far as it is known.
+     * The known identity of a client.
      *
-     * @param address where it comes from
-     * @param certificate what it proved by TLS
+     * @param address its remote address
+     * @param certificate its verified TLS certificate, if any
      */
     record Client(SocketAddress address, Optional<X509Certificate> certificate) {}
 }

@@ -11,7 +11,7 @@ import io.ashlar.dataplane.volume.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks a volume how a range begins in each of some metadata contexts, one after the other. */
+/** Executes a BLOCK_STATUS request by querying the volume for each metadata context in turn. */
 final class BlockStatusQuery implements Reply<List<Allocation>> {
 
     private final AttachedVolume volume;

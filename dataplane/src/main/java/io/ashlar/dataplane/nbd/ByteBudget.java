@@ -7,14 +7,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The payload bytes that all clients of a server may hold together: the heap is one, however many
- * event loops there are. The {@link BytePool} of a loop takes from it for its connections; pools
- * that find too little wait in line. The first few bytes of every connection are its own, so that
- * short requests go on while others sit on all the rest. Thread-safe, without locks.
+ * Limits the payload bytes that all clients of a server hold together, because all event loops
+ * share one heap. Each loop's {@link BytePool} takes bytes from it, and waits in FIFO order when
+ * too few are free. Each connection also has a small private allowance, so that short requests
+ * proceed when the budget is exhausted. Thread-safe and lock-free.
  *
- * <p>A spare share is for one request at a time of each connection that holds nothing else: who
- * takes its answers is served from it while others, who do not, fill the rest. No request gets more
- * than half of what is left of it, so that many of them still leave something.
+ * <p>A spare share serves one request at a time of each connection that holds no other shared
+ * bytes. Clients that read their replies thus make progress while stalled clients fill the budget.
+ * A request gets at most half of the remaining spare share, so some is always left.
  */
 final class ByteBudget {
 
@@ -28,11 +28,12 @@ final class ByteBudget {
     private final ConcurrentLinkedQueue<BytePool> waiters = new ConcurrentLinkedQueue<>();
 
     /**
-     * Grants {@code capacity} bytes, and any single request when nothing else is granted.
+     * Creates a budget of {@code capacity} bytes, which a single request may exceed if nothing else
+     * is held.
      *
-     * @param ownBytes that each connection may hold without asking
-     * @param spareBytes besides, for those who hold nothing else
-     * @param held counts all of them
+     * @param ownBytes the private allowance of each connection
+     * @param spareBytes the size of the spare share, in addition to the capacity
+     * @param held counts all held bytes
      */
     ByteBudget(long capacity, long ownBytes, long spareBytes, Counter held) {
         this.capacity = capacity;
@@ -41,22 +42,22 @@ final class ByteBudget {
         this.held = held;
     }
 
-    /** A loop has a pool. */
+    /** Registers the pool of a loop. */
     void enter(BytePool pool) {
         pools.add(pool);
     }
 
-    /** What has to be asked for so that a connection may hold this much more than it does. */
+    /** Returns how many of {@code more} bytes exceed the private allowance of a connection. */
     long shared(long holds, long more) {
         return Math.max(0, holds + more - ownBytes) - Math.max(0, holds - ownBytes);
     }
 
-    /** So many bytes more, or less, are held, shared ones and others. */
+    /** Adjusts the metric of held bytes, shared or private. */
     void count(long bytes) {
         held.inc(bytes);
     }
 
-    /** Takes bytes; if they are not free, {@code pool} is woken when its turn has come. */
+    /** Takes bytes. If they are not free, {@code pool} is queued and woken later. */
     boolean take(BytePool pool, long bytes) {
         if (tryTake(pool, bytes)) {
             return true;
@@ -64,7 +65,7 @@ final class ByteBudget {
         if (!waiters.contains(pool)) {
             waiters.add(pool);
         }
-        return tryTake(pool, bytes); // what was given back before it stood in line woke nobody
+        return tryTake(pool, bytes); // bytes returned before it was queued woke no pool
     }
 
     private boolean tryTake(BytePool pool, long bytes) {
@@ -83,7 +84,7 @@ final class ByteBudget {
         return false;
     }
 
-    /** Takes bytes of the spare share, if it has twice as many. */
+    /** Takes bytes from the spare share, if twice as many are free. */
     boolean takeSpare(long bytes) {
         long before = spareUsed.get();
         while (2 * bytes <= spareBytes - before) {
@@ -101,7 +102,7 @@ final class ByteBudget {
         wakeSpareWaiter();
     }
 
-    /** Who may take of the spare share need not be the first in line. */
+    /** Wakes all waiting pools, because the spare share is not granted in queue order. */
     void wakeSpareWaiter() {
         waiters.forEach(BytePool::wakeSpareWaiterSoon);
     }
@@ -112,14 +113,14 @@ final class ByteBudget {
         wakeFirst();
     }
 
-    /** No connection of the pool waits any more, or one has got its bytes. */
+    /** Dequeues a pool that has received its bytes, or has no waiting connection. */
     void forget(BytePool pool) {
         if (waiters.remove(pool)) {
             wakeFirst();
         }
     }
 
-    /** Has every loop look for those who sit on their bytes, if any loop waits for some. */
+    /** If any pool is waiting, makes every loop drop its stalled connections. */
     void dropStalled(long nowNanos, long stallNanos) {
         if (!waiters.isEmpty()) {
             pools.forEach(pool -> pool.dropStalledSoon(nowNanos, stallNanos));

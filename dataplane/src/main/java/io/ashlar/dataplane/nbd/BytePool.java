@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * What the connections of one event loop take of the {@link ByteBudget}, in the order of asking, so
- * that no connection starves another. Who holds bytes for a payload that it does not send, or in
- * replies that it does not read, keeps them only as long as nobody waits for them. Confined to its
- * loop, but for the methods that say {@code Soon}.
+ * Distributes the {@link ByteBudget} among the connections of one event loop in FIFO order, so that
+ * none starves. A connection that holds bytes but does not send its payload or read its replies is
+ * dropped when others need the bytes. Confined to its loop, except for methods that end in {@code
+ * Soon}.
  */
 final class BytePool {
 
@@ -18,12 +18,12 @@ final class BytePool {
     interface Holder {
 
         /**
-         * Looks whether it holds bytes that have hardly moved for so long; see {@link
+         * Returns whether it has held bytes without progress for {@code stallNanos}; see {@link
          * StallDetector}.
          */
         boolean stalled(long nowNanos, long stallNanos);
 
-        /** Closes it. */
+        /** Closes the connection. */
         void dropStalled();
     }
 
@@ -40,8 +40,8 @@ final class BytePool {
     }
 
     /**
-     * Takes bytes for a window that holds some; if they are not free, it is woken when its turn has
-     * come.
+     * Takes bytes for a window that already has {@code holds}. If they are not free, the window is
+     * queued and woken later.
      */
     boolean take(Window window, long holds, long bytes) {
         long shared = budget.shared(holds, bytes);
@@ -70,16 +70,16 @@ final class BytePool {
         }
         window.tookSpare(bytes);
         waiting.remove(window);
-        budget.wakeSpareWaiter(); // there may be room for the next
+        budget.wakeSpareWaiter(); // there may be enough for the next waiter
         return true;
     }
 
-    /** Whether a connection holds only what is its own. */
+    /** Returns whether a connection holds no more than its private allowance. */
     private boolean mayUseSpare(long holds) {
         return budget.shared(0, holds) == 0;
     }
 
-    /** Returns bytes of a window that goes on holding some. */
+    /** Returns bytes of a window that still has {@code holds} afterwards. */
     void give(Window window, long holds, long bytes) {
         budget.count(-bytes);
         long all = budget.shared(holds, bytes);
@@ -93,7 +93,7 @@ final class BytePool {
         }
     }
 
-    /** The window does not wait any more. */
+    /** Removes a window from the queue. */
     void forget(Window window) {
         if (waiting.remove(window)) {
             if (waiting.isEmpty()) {
@@ -103,25 +103,25 @@ final class BytePool {
         }
     }
 
-    /** A connection may hold bytes from now on. */
+    /** Registers a connection for stall checks. */
     void enter(Holder holder) {
         holders.add(holder);
     }
 
-    /** It will not any more. */
+    /** Unregisters a connection. */
     void leave(Holder holder) {
         holders.remove(holder);
     }
 
     /**
-     * While somebody waits for bytes, drops those who sit on theirs, on whatever loop. To be called
-     * more often than {@code stallNanos}; a loop looks four times in it at most, whoever calls.
+     * Drops stalled connections on all loops, if any connection is waiting for bytes. Call several
+     * times per {@code stallNanos}; each loop checks at most four times in that period.
      */
     void dropStalled(long nowNanos, long stallNanos) {
         budget.dropStalled(nowNanos, stallNanos);
     }
 
-    /** Drops those of this loop. */
+    /** Drops the stalled connections of this loop. */
     void dropStalledSoon(long nowNanos, long stallNanos) {
         loop.execute(() -> dropOwn(nowNanos, stallNanos));
     }
@@ -138,7 +138,7 @@ final class BytePool {
         }
     }
 
-    /** The first of those who may take of the spare share may ask again. */
+    /** Wakes the first waiting window that may use the spare share. */
     void wakeSpareWaiterSoon() {
         loop.execute(() ->
                 waiting.stream()
@@ -147,7 +147,7 @@ final class BytePool {
                         .ifPresent(Window::wake));
     }
 
-    /** The first in line may ask again. */
+    /** Wakes the first waiting window. */
     void wakeSoon() {
         loop.execute(this::wakeFirst);
     }

@@ -1,22 +1,20 @@
 package io.ashlar.dataplane.nbd;
 
-/** What a transmission asks of its connection. */
+/** The operations that a {@link Transmission} needs from its connection. */
 interface ClientConnection {
 
-    /** Read from the socket, or leave what comes in the kernel. */
+    /** Starts or stops reading from the socket. */
     void reading(boolean wanted);
 
-    /**
-     * Whether the client is known to wait for the next request; if not, a pump follows once it is.
-     */
+    /** Returns whether the client is known to be connected. If not, a pump follows once it is. */
     boolean present();
 
-    /** Drain the outbox before long. */
+    /** Schedules a flush of the outbox. */
     void flushSoon();
 
-    /** Nothing more will be sent: close once the socket has taken it all. */
+    /** Closes the connection once all queued data is sent. */
     void closeWhenSent();
 
-    /** Close at once; the reason goes to the log. */
+    /** Closes the connection immediately, and logs the reason. */
     void drop(String reason);
 }

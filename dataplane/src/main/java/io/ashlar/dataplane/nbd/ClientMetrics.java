@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts what the clients of one volume ask of this server, and says who comes and goes. The
- * volume's loop writes, any thread reads: no request pays for an atomic instruction.
+ * Counts the client requests for one volume at this server, and logs when clients attach and
+ * detach. Only the volume's loop writes, so no request needs an atomic read-modify-write. Any
+ * thread may read.
  */
 final class ClientMetrics {
 
@@ -35,7 +36,7 @@ final class ClientMetrics {
         this.volume = volume;
     }
 
-    /** A client may have several connections: its first is told of. */
+    /** Counts a connection, and logs the first one from each host. */
     void attached(SocketAddress client) {
         connections.incrementAndGet();
         if (hosts.merge(host(client), 1, Integer::sum) == 1) {
@@ -65,7 +66,7 @@ final class ClientMetrics {
         return connections.get() == 0;
     }
 
-    /** A request worked. */
+    /** Records a successful request. */
     void done(RequestHeader request, long nanos) {
         switch (Command.of(request.type())) {
             case READ -> {
@@ -90,7 +91,7 @@ final class ClientMetrics {
         sum.setOpaque(sum.getPlain() + more);
     }
 
-    /** From any thread. */
+    /** Returns the current values. Thread-safe. */
     ClientTotals totals() {
         Latency.Counted read = reads.counted();
         Latency.Counted written = writes.counted();
@@ -105,7 +106,7 @@ final class ClientMetrics {
                 read.seconds() + written.seconds() + flushed.seconds() + zeroed.seconds());
     }
 
-    /** From any thread. */
+    /** Returns the current values. Thread-safe. */
     ClientReading reading() {
         return new ClientReading(
                 connections.get(),

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.nbd;
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.common.metrics.Meaning;
 
-/** What a server shows of the clients that use a volume through it. */
+/** The metrics of the clients that use one volume through this server. */
 record ClientReading(
         @Meaning("Connections that have the volume open.") int connections,
         @Meaning("Bytes that clients read.") long readBytes,

@@ -10,24 +10,25 @@ import io.netty.channel.socket.SocketChannelConfig;
 import java.time.Duration;
 
 /**
- * What this machine's kernel knows of a client's whereabouts. On the connection's loop.
+ * Queries the kernel for the TCP state of a client's connection. Runs on the connection's loop.
  *
- * <p>A client that hears nothing gives up after a while, and sends its writes again to another
- * server. What it had sent here must not be executed after that (nbd.md, "Clients that went
- * elsewhere").
+ * <p>A client that gets no replies eventually resends its writes to another server. The copies that
+ * it sent here must not be executed after that (nbd.md, "Clients that went elsewhere").
  */
 final class ClientSocket {
 
-    /** Out of touch in so many looks on end: one may fall between a probe and its answer. */
+    /**
+     * The consecutive checks that must fail. A single one may fall between a probe and its answer.
+     */
     private static final int CHECKS = 2;
 
     /**
-     * The kernel has asked so often without an answer. One of two questions half a second apart is
-     * left without one by a well kernel, too, when its window is closed (tcp_invalid_ratelimit).
+     * The keep-alive probes or retransmissions that must be unanswered. A healthy kernel with a
+     * closed window may ignore one of two probes within half a second (tcp_invalid_ratelimit).
      */
     private static final int UNANSWERED_PROBES = 2;
 
-    /** With less unread, the client's kernel is free to send what it has. */
+    /** With fewer unread bytes, flow control cannot be holding back the client's close. */
     private static final int CONGESTED_BYTES = 16 << 10;
 
     private final Channel channel;
@@ -36,30 +37,32 @@ final class ClientSocket {
     private int silentChecks;
 
     /**
-     * Of a connected channel.
+     * Wraps a connected channel.
      *
-     * @param silence for which the client's machine may acknowledge nothing
+     * @param silence how long the client's machine may leave data unacknowledged
      */
     ClientSocket(Channel channel, Duration silence) {
         this.channel = channel;
         this.silenceMillis = silence.toMillis();
     }
 
-    /** How often to look. */
+    /** Returns the interval at which to call {@link #unresponsive}. */
     static Duration interval(Duration silence) {
         return Durations.times(silence, 1, 2L * (CHECKS + 1));
     }
 
-    /** Whether the client has closed the connection, behind whatever it had sent before. */
+    /**
+     * Returns whether the client has closed the connection, even if unread data precedes the close.
+     */
     boolean closedByClient() {
         return Hangup.of(channel);
     }
 
     /**
-     * Whether a close may wait in the client's kernel, behind data that is not read here.
+     * Returns whether a close may be queued in the client's kernel behind unread data.
      *
-     * @param taken bytes that have left the socket and wait: the client may not know of that room
-     *     yet
+     * @param taken bytes read from the socket but not processed; the client may not have seen the
+     *     larger window yet
      */
     boolean mayHideClose(long taken) {
         return channel instanceof EpollSocketChannel socket
@@ -67,21 +70,21 @@ final class ClientSocket {
                 && taken + Hangup.unread(socket) >= CONGESTED_BYTES;
     }
 
-    /** Whether the client's kernel has yet to answer something that was sent. */
+    /** Returns whether any sent data is unacknowledged. */
     boolean unacknowledged() {
         return channel instanceof EpollSocketChannel socket
                 && socket.isActive()
                 && socket.tcpInfo(tcp).unacked() > 0;
     }
 
-    /** Whether nothing can be sent to the client any more. */
+    /** Returns whether nothing can be sent to the client any more. */
     boolean broken() {
         return Hangup.both(channel);
     }
 
     /**
-     * Looks whether the client's machine has been asked, and has not answered for too long. A
-     * client that is merely busy, or reads no replies, is not out of touch: its kernel answers.
+     * Returns whether the client's machine has left probes unanswered for too long. A client that
+     * is only busy, or reads no replies, is not unresponsive, because its kernel still answers.
      */
     boolean unresponsive() {
         if (!(channel instanceof EpollSocketChannel socket) || !socket.isActive()) {
@@ -93,7 +96,7 @@ final class ClientSocket {
         return silentChecks >= CHECKS;
     }
 
-    /** What it may still send over this connection is to be refused by the kernel. */
+    /** Resets the connection, so that the kernel refuses anything that still arrives on it. */
     void reset() {
         if (channel.config() instanceof SocketChannelConfig) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);

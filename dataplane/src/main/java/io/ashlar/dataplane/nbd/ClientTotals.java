@@ -1,10 +1,10 @@
 package io.ashlar.dataplane.nbd;
 
 /**
- * What the clients of a volume have done through this server since it started.
+ * The cumulative client I/O of one volume through this server.
  *
- * @param writes trims and writes of zeros included
- * @param seconds that they waited for all requests together
+ * @param writes the number of writes, including trims and zero writes
+ * @param seconds the sum of all request latencies
  */
 public record ClientTotals(
         long reads, long writes, long flushes, long readBytes, long writtenBytes, double seconds) {}

@@ -4,9 +4,9 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds a close that waits in the client's kernel, behind data which this server has not read. That
- * kernel answers any byte with a reset if the client has closed, and acknowledges it otherwise. On
- * the connection's loop.
+ * Detects a close that is queued in the client's kernel behind data that this server has not read.
+ * It sends one byte: the client's kernel answers with a reset if the socket is closed, and
+ * acknowledges the byte otherwise. Runs on the connection's loop.
  */
 final class CloseProbe {
     private static final long POLL_MILLIS = 2;
@@ -23,15 +23,14 @@ final class CloseProbe {
     private final Runnable answered;
     private State state = State.SURE;
 
-    /** Counts the questions: only the answer to the last one ends a doubt. */
+    /** Numbers the probes, so that only the answer to the latest one counts. */
     private long probes;
 
     /**
-     * Without a doubt.
+     * Creates a probe for a client that is assumed to be connected.
      *
-     * @param send sends the client a byte or more
-     * @param answered runs when the client's kernel has acknowledged that, or has reset the
-     *     connection
+     * @param send sends at least one byte to the client
+     * @param answered runs when the client's kernel has acknowledged it or reset the connection
      */
     CloseProbe(EventLoop loop, ClientSocket socket, Runnable send, Runnable answered) {
         this.loop = loop;
@@ -40,14 +39,14 @@ final class CloseProbe {
         this.answered = answered;
     }
 
-    /** The client may have gone elsewhere, and no close was seen behind this inflow. */
+    /** Marks the client as possibly gone, if enough input is pending to hide a close. */
     void doubt(InputBuffer input) {
         if (socket.mayHideClose(input.bytes())) {
             state = State.IN_DOUBT;
         }
     }
 
-    /** Asks if there is a doubt. The client must be owed a reply. */
+    /** Sends a probe if the client may be gone. A reply to the client must be outstanding. */
     void ask() {
         if (state == State.IN_DOUBT) {
             state = State.ASKED;
@@ -61,7 +60,7 @@ final class CloseProbe {
         }
     }
 
-    /** Whether the client counts as being there. */
+    /** Returns whether the client counts as connected. */
     boolean sure() {
         return state == State.SURE;
     }

@@ -3,15 +3,15 @@ package io.ashlar.dataplane.nbd;
 import java.util.function.Predicate;
 
 /**
- * Told to every connection while the server goes on: those that it is meant for end, once what is
- * under way is answered.
+ * An event sent to all connections of a running server. Each connection that it applies to closes
+ * once its requests in flight are answered.
  *
- * @param why the connection ends, for the log
- * @param appliesTo asked on the connection's loop
+ * @param why the reason, for the log
+ * @param appliesTo evaluated on the connection's loop
  */
 record DisconnectRequest(String why, Predicate<TransmissionHandler> appliesTo) {
 
-    /** After a change of the access rules. */
+    /** Closes the connections that changed access rules no longer allow. */
     static final DisconnectRequest FORBIDDEN =
             new DisconnectRequest(
                     "the access rules no longer allow this connection",

@@ -4,19 +4,20 @@ import io.ashlar.dataplane.nbd.protocol.Command;
 import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 
 /**
- * Keeps a volume from filling the queues of links and devices, in which its neighbours wait, too.
- * While another volume of this server is busy, each has the same small amount of reads and writes
- * under way; the rest waits in its connections. Alone, a volume has no such bound.
+ * Keeps one volume from filling the link and device queues that it shares with other volumes. While
+ * another volume on this server is busy, each has the same small limit on reads and writes in
+ * flight, and further requests wait in their connections. A volume that is the only busy one has no
+ * limit.
  *
- * <p>One for each connection, confined to its loop. A connection may always have one request under
- * way, so it waits for no answer but its own.
+ * <p>There is one instance for each connection, confined to its loop. A connection may always have
+ * one request in flight, so it never waits for another connection's replies.
  */
 final class FairShare {
 
-    /** What a network of 10 Gbit/s holds in a round trip of 0.4 ms. */
+    /** The bandwidth-delay product of 10 Gbit/s and a round trip of 0.4 ms. */
     private static final long SHARE_BYTES = 512 << 10;
 
-    /** A short request counts as so long: a share is 32 of them. */
+    /** The minimum weight of a request, which limits a share to 32 requests. */
     private static final long MIN_WEIGHT_BYTES = 16 << 10;
 
     private final VolumeActivity.Volume volume;
@@ -24,25 +25,28 @@ final class FairShare {
     private long own;
     private boolean refused;
 
-    /** {@code wake} is run, perhaps in vain, when a refused request may be asked for again. */
+    /**
+     * Creates a share. {@code wake} runs, possibly spuriously, when a refused request may be
+     * retried.
+     */
     FairShare(VolumeActivity.Volume volume, Runnable wake) {
         this.volume = volume;
         this.wake = wake;
     }
 
-    /** Whether a request may begin; if not, asks to be woken. */
+    /** Returns whether a request may start. If not, the connection is woken later. */
     boolean admits(RequestHeader request) {
         refused = own > 0 && weight(request) > 0 && volume.exceeds(SHARE_BYTES);
         return !refused;
     }
 
-    /** The volume is asked. */
+    /** Records that a request was submitted to the volume. */
     void begun(RequestHeader request, long nowNanos) {
         count(weight(request));
         volume.markBusy(nowNanos);
     }
 
-    /** The volume has answered. */
+    /** Records that a request has completed. */
     void ended(RequestHeader request) {
         count(-weight(request));
         if (refused) {
@@ -50,7 +54,7 @@ final class FairShare {
         }
     }
 
-    /** The connection is gone; nothing ends after this. */
+    /** Releases the share of a closed connection. {@link #ended} must not be called afterwards. */
     void close() {
         count(-own);
         volume.leave();

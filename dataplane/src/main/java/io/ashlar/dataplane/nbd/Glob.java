@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.nbd;
 
 /**
- * A pattern in which {@code *} stands for any characters, none included. Takes at most the product
- * of both lengths, whatever a client calls itself or asks for; a regular expression would take that
- * to the power of the stars.
+ * A pattern in which {@code *} matches zero or more characters. Matching takes time proportional to
+ * the product of both lengths at worst. A backtracking regular expression would be exponential in
+ * the number of stars, on text that clients choose.
  */
 record Glob(String pattern) {
 
@@ -19,7 +19,7 @@ record Glob(String pattern) {
             } else if (at < pattern.length() && pattern.charAt(at) == text.charAt(from)) {
                 at++;
                 from++;
-            } else if (star >= 0) { // the last star takes one character more
+            } else if (star >= 0) { // backtrack: the last star consumes one more character
                 at = star + 1;
                 from = ++resume;
             } else {

@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Bounds the connections whose client has yet to choose an export. When one too many comes, the one
- * that has taken longest goes: idlers cannot keep an honest client out. Thread-safe.
+ * Limits the connections that are waiting for their client during the handshake. When the limit is
+ * reached, the oldest is closed, so idle connections cannot lock out a real client. Thread-safe.
  */
 final class HandshakeGate {
 
@@ -20,7 +20,7 @@ final class HandshakeGate {
         this.metrics = metrics;
     }
 
-    /** A client begins to choose. */
+    /** Adds a connection that waits for its client. */
     synchronized void enter(Channel channel) {
         if (inside.size() == capacity) {
             Iterator<Channel> oldest = inside.iterator();
@@ -33,7 +33,7 @@ final class HandshakeGate {
         metrics.handshakes().inc();
     }
 
-    /** A client has chosen, or is gone. */
+    /** Removes a connection whose client has sent a query or disconnected. */
     synchronized void leave(Channel channel) {
         if (inside.remove(channel)) {
             metrics.handshakes().dec();

@@ -38,17 +38,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link Handshake} to its channel and the volume directory. Runs on the loop that
- * accepted the connection until a volume is attached; then the channel moves to the volume's loop,
- * and there the client gets its answer and a {@link TransmissionHandler} takes over.
+ * accepted the connection until a volume is attached. The channel then moves to the volume's loop,
+ * where the final reply is sent and a {@link TransmissionHandler} takes over.
  */
 final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeHandler.class);
 
-    /** A connection that is to be closed is not kept for a farewell that nobody takes. */
+    /** Short, so that closing a dead connection does not wait for TLS close_notify to be sent. */
     private static final long CLOSE_NOTIFY_MILLIS = 200;
 
-    /** For a client to take the last answers of a handshake that led nowhere. */
+    /** How long a client has to read the last replies of a failed handshake. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Channel channel;
@@ -61,8 +61,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private Optional<Future<?>> timer = Optional.empty();
 
     /**
-     * The exports that this client was told of. One that lists asks about each in turn, which would
-     * be a call to the metadata group each. Soft: many clients may hold long lists.
+     * Caches the exports that were listed to this client. Clients query each listed export, which
+     * would otherwise cost one metadata query each. The reference is soft because many clients may
+     * hold long lists.
      */
     private SoftReference<Map<String, ExportInfo>> listed = new SoftReference<>(Map.of());
 
@@ -78,7 +79,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         this.handshake = Handshake.plain(tls, this::access, limits.options());
     }
 
-    /** Who may attach a volume may read its snapshots, which nobody can change. */
+    /** A snapshot has the access of its volume, but is at most read-only. */
     private Access access(String name) {
         Access access = service.rules().access(client, AccessRules.volume(name));
         return SnapshotName.of(name).isPresent() && access == Access.READ_WRITE
@@ -99,7 +100,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (channel instanceof EpollSocketChannel socket && socket.isOpen()) {
-            // qemu sends an option's data only when its header is acknowledged: 40 ms each.
+            // qemu sends an option's data only after its header is acknowledged, so a delayed ACK
+            // would cost 40 ms for each option.
             socket.config().setTcpQuickAck(true);
         }
         received.add((ByteBuf) message);
@@ -118,7 +120,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Whether an option may be read: the last is answered, and the client takes its answers. */
+    /**
+     * Returns whether to read the next option: the last one is answered, and the socket is
+     * writable.
+     */
     private boolean listening() {
         return !handshake.waiting() && channel.isWritable();
     }
@@ -257,7 +262,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private void startTls() {
         if (!received.isEmpty()) {
-            // What came with STARTTLS came before TLS: not to be taken for what is protected by it.
+            // These bytes arrived in plain text, and must not be mistaken for data protected by
+            // TLS.
             close("data between STARTTLS and TLS");
             return;
         }
@@ -272,7 +278,7 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         if (event instanceof ServerClosing) {
             apply(new HandshakeInput.ShuttingDown());
         } else if (event instanceof ChannelInputShutdownEvent) {
-            inputClosed = true; // it may wait for answers yet
+            inputClosed = true; // the client may still be waiting for replies
             startTimer();
             pump();
         } else if (event instanceof SslHandshakeCompletionEvent tlsDone) {
@@ -292,8 +298,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * The client has the word, and not for ever. Who asks about one volume after the other has all
-     * its time again with each answer: a list may be long, and the way to the client too.
+     * Starts the timeout for the client's next option. It restarts after each directory answer,
+     * because a client may query a long list of volumes over a slow network.
      */
     private void awaitClient() {
         if (finished) {
@@ -326,12 +332,15 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Whether the client has taken its answers or not. */
+    /** Closes the channel without waiting for the client to read its replies. */
     private void forceClose() {
         var _ = channel.close();
     }
 
-    /** What takes time now is ours. But a client that has closed its side may be gone. */
+    /**
+     * Stops the timeout while the server is working, unless the client has half-closed and may be
+     * gone.
+     */
     private void clientWaits() {
         service.gate().leave(channel);
         if (inputClosed) {

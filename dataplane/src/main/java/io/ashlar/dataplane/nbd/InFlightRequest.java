@@ -6,12 +6,12 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 import io.ashlar.dataplane.volume.Reply;
 
 /**
- * One request between its start and its reply.
+ * A request that was submitted to the volume and awaits its result.
  *
- * @param transmission the connection's
- * @param request what was asked
- * @param cost what it took of the window
- * @param startNanos when
+ * @param transmission its connection
+ * @param request its header
+ * @param cost the bytes that it took from the window
+ * @param startNanos when it was submitted
  * @param answer turns the volume's result into the client's reply
  */
 record InFlightRequest<T>(
@@ -22,7 +22,7 @@ record InFlightRequest<T>(
         Answer<T> answer)
         implements Reply<T> {
 
-    /** Sends the reply to a request that worked. */
+    /** Sends the reply to a successful request. */
     interface Answer<T> {
         void send(Transmission transmission, InFlightRequest<T> exchange, T result);
     }

@@ -5,19 +5,19 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Bytes received and not yet consumed, in order; owns the buffers. Passes from the handshake to the
- * transmission phase, so that nothing a hasty client sent is lost.
+ * A queue of received bytes that are not yet consumed; it owns the buffers. It is passed from the
+ * handshake to the transmission phase, so that requests which a client sends early are not lost.
  */
 final class InputBuffer {
 
     private final ArrayDeque<ByteBuf> buffers = new ArrayDeque<>();
 
-    /** Takes over a buffer. */
+    /** Appends a buffer and takes ownership of it. */
     void add(ByteBuf buffer) {
         buffers.add(buffer);
     }
 
-    /** Whether all is consumed; releases what is. */
+    /** Releases the consumed buffers, and returns whether none is left. */
     boolean isEmpty() {
         while (true) {
             ByteBuf first = buffers.peekFirst();
@@ -31,22 +31,22 @@ final class InputBuffer {
         }
     }
 
-    /** How many are not consumed. */
+    /** Returns the number of unconsumed bytes. */
     long bytes() {
         return buffers.stream().mapToLong(ByteBuf::readableBytes).sum();
     }
 
-    /** The first bytes; only when not {@link #isEmpty()}. */
+    /** Returns the first buffer. Call only if {@link #isEmpty()} is false. */
     ByteBuf first() {
         return buffers.getFirst();
     }
 
-    /** Shows everything, and consumes nothing. */
+    /** Passes all bytes to {@code reader} without consuming them. */
     void peek(Consumer<ByteBuf> reader) {
         buffers.forEach(buffer -> reader.accept(buffer.duplicate()));
     }
 
-    /** Drops everything. */
+    /** Releases all buffers. */
     void release() {
         buffers.forEach(ByteBuf::release);
         buffers.clear();

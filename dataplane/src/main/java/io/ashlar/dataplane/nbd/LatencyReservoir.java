@@ -6,9 +6,9 @@ import com.codahale.metrics.UniformSnapshot;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts latencies in buckets whose bounds grow by an eighth: one atomic increment per value, no
- * allocation, quantiles within 12.5 %. Older values fade: when a bucket is full, all counts are
- * halved.
+ * A latency histogram with eight buckets for each power of two. Recording takes one atomic
+ * increment and no allocation, and quantiles are accurate to 12.5%. Old values decay: when a bucket
+ * is full, all counts are halved.
  */
 final class LatencyReservoir implements Reservoir {
 
@@ -29,12 +29,12 @@ final class LatencyReservoir implements Reservoir {
     public void update(long value) {
         if (counts.incrementAndGet(bucket(Math.max(0, value))) == FULL) {
             for (int i = 0; i < BUCKETS; i++) {
-                counts.set(i, counts.get(i) / 2); // a count lost to a race is no loss
+                counts.set(i, counts.get(i) / 2); // a lost update is harmless
             }
         }
     }
 
-    /** At most {@link #SAMPLES} values, spread as those counted. */
+    /** Returns at most {@link #SAMPLES} values with the recorded distribution. */
     @Override
     public Snapshot getSnapshot() {
         long total = 0;

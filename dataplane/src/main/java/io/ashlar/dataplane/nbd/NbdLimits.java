@@ -4,27 +4,26 @@ import io.ashlar.dataplane.nbd.protocol.ExportReply;
 import java.time.Duration;
 
 /**
- * What clients may take of a server.
+ * The resource limits for the NBD clients of a server.
  *
- * @param connections at once; more are closed when accepted
- * @param handshakes connections at once whose client has yet to choose an export; the longest
- *     waiting one makes room for a new one
- * @param handshakeTime from accepting, or from the answer to a question about exports, to the next
- *     such question or the choice of an export
- * @param options in one handshake; more close the connection. Who lists the exports has four more
- *     for each
- * @param optionBytes kept of one option; longer ones are refused, at least 8 KiB
- * @param requests under way per connection; more wait in the socket
- * @param connectionBytes of payload under way per connection; more wait in the socket. At least the
- *     longest request
- * @param serverBytes of payload under way over all connections; more wait
- * @param ownBytes of them that each connection may hold besides, whatever the others do
- * @param spareBytes besides, for one request at a time of each connection that holds nothing else:
- *     who takes its answers goes on while others fill {@code serverBytes} and do not
- * @param stallTime in which a client that holds bytes, for a payload it has announced or in replies
- *     it has yet to read, must move 1 MiB or be done, or is dropped if others wait for the bytes
- * @param silence after which a client is dropped whose machine acknowledges nothing: it may have
- *     gone to another server. 1.5 times as long passes at most until it is. At least 1 s
+ * @param connections the most open connections; further ones are closed when accepted
+ * @param handshakes the most connections that wait for their client in the handshake; a new one
+ *     evicts the oldest
+ * @param handshakeTime the time for a client to query or choose an export, counted from accepting
+ *     and from each answer about exports
+ * @param options the most options in one handshake before the connection is closed; each listed
+ *     export allows four more
+ * @param optionBytes the longest option that is read; longer ones are refused. At least 8 KiB
+ * @param requests the most requests in flight on one connection; further ones wait in the socket
+ * @param connectionBytes the most payload in flight on one connection; at least the longest request
+ * @param serverBytes the most payload in flight on all connections together
+ * @param ownBytes the payload that each connection may hold in addition, regardless of others
+ * @param spareBytes an additional share for one request at a time of each connection that holds
+ *     nothing else, so that it progresses while stalled clients fill {@code serverBytes}
+ * @param stallTime the time in which a client that holds payload bytes must transfer 1 MiB or
+ *     finish; otherwise it is dropped if others are waiting for bytes
+ * @param silence how long a client's machine may acknowledge nothing before it is dropped, because
+ *     it may have moved to another server. Detection takes up to 1.5 times as long. At least 1 s
  */
 public record NbdLimits(
         int connections,
@@ -40,7 +39,7 @@ public record NbdLimits(
         Duration stallTime,
         Duration silence) {
 
-    /** Three quarters of what a link between servers lets wait. */
+    /** Three quarters of the send queue limit of a link between servers. */
     private static final long LINK_BYTES = 48L << 20;
 
     /** Checks the bounds. */
@@ -66,16 +65,16 @@ public record NbdLimits(
         }
     }
 
-    /** Fits this process. */
+    /** Returns the limits for this process's heap size. */
     public static NbdLimits standard() {
         return fitting(Runtime.getRuntime().maxMemory());
     }
 
     /**
-     * For a heap of so many bytes: payloads take an eighth of it, for with three mirrors a server
-     * holds three times as much, most of it for others. At least the longest request, and no more
-     * than may wait for a slow network without breaking the link to a mirror; a quarter more is
-     * spare.
+     * Returns the limits for a heap size. Payloads get an eighth of the heap, because with three
+     * mirrors a server holds three times that, mostly for other servers. The budget is at least the
+     * longest request, and small enough not to overflow a link to a mirror on a slow network. The
+     * spare share adds a quarter.
      */
     static NbdLimits fitting(long heapBytes) {
         long serverBytes = Math.clamp(heapBytes / 8, ExportReply.MAX_PAYLOAD, LINK_BYTES);

@@ -6,10 +6,10 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 
 /**
- * Where a server listens.
+ * An address on which the NBD server listens.
  *
  * @param address an {@link InetSocketAddress} or a {@link UnixDomainSocketAddress}
- * @param tls how TLS is treated there
+ * @param tls the TLS policy on this address
  */
 public record NbdListener(SocketAddress address, TlsMode tls) {
 

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** What the server counts, under {@code nbd.}; shared by all connections, thread-safe. */
+/** The server-wide {@code nbd.*} metrics, and the client metrics of each volume. Thread-safe. */
 final class NbdMetrics {
 
     private static final int KEPT_MINUTES = 10;
@@ -29,7 +29,7 @@ final class NbdMetrics {
     private final Metrics metrics;
     private final Map<String, Clients> clients = new HashMap<>();
 
-    /** Who uses a volume, counted on its loop. */
+    /** The client metrics of a volume, and the loop that updates them. */
     private record Clients(EventLoop loop, ClientMetrics counted) {}
 
     NbdMetrics(Metrics metrics) {
@@ -53,7 +53,7 @@ final class NbdMetrics {
         payloadBytes = registry.counter("nbd.payload.bytes");
     }
 
-    /** A request worked. */
+    /** Records a successful request. */
     void done(RequestHeader request, long nanos) {
         requests[request.type()].update(nanos, TimeUnit.NANOSECONDS);
         if (request.is(Command.READ)) {
@@ -63,28 +63,28 @@ final class NbdMetrics {
         }
     }
 
-    /** A request was against the rules. */
+    /** Counts an invalid request. */
     void refused() {
         refused.mark();
     }
 
-    /** The volume failed a request. */
+    /** Counts a request that the volume failed. */
     void failed() {
         failed.mark();
     }
 
-    /** The server closed a connection that its client would have kept. */
+    /** Counts a connection that the server dropped. */
     void dropped() {
         dropped.mark();
     }
 
     /**
-     * What the clients of a volume count in. It stays for a while when the last has left: a scraper
-     * that comes now and then would else never see who stays for seconds only.
+     * Returns the client metrics of a volume. They are kept for ten minutes after the last client
+     * detaches, so that scrapes also see short-lived clients.
      */
     synchronized ClientMetrics clients(String volume, EventLoop loop) {
         Clients known = clients.get(volume);
-        if (known == null || !known.loop.equals(loop)) { // else another volume that had the name
+        if (known == null || !known.loop.equals(loop)) { // another loop means a recreated volume
             known = new Clients(loop, new ClientMetrics(volume));
             clients.put(volume, known);
             metrics.show("client", volume, ClientReading.class, known.counted::reading);
@@ -92,14 +92,14 @@ final class NbdMetrics {
         return known.counted;
     }
 
-    /** What the clients of each volume have done, by its name. */
+    /** Returns the client totals by volume name. */
     synchronized Map<String, ClientTotals> totals() {
         Map<String, ClientTotals> totals = new HashMap<>();
         clients.forEach((volume, known) -> totals.put(volume, known.counted.totals()));
         return totals;
     }
 
-    /** The volume may have no client any more. */
+    /** Schedules the removal of a volume's metrics, if it has no client by then. */
     void left(String volume, EventLoop loop) {
         var _ = loop.schedule(() -> forgetUnused(volume), KEPT_MINUTES, TimeUnit.MINUTES);
     }
@@ -112,17 +112,17 @@ final class NbdMetrics {
         }
     }
 
-    /** Connections of any phase. */
+    /** Returns the count of connections in any phase. */
     Counter connections() {
         return connections;
     }
 
-    /** Bytes of payload under way. */
+    /** Returns the count of payload bytes in flight. */
     Counter payloadBytes() {
         return payloadBytes;
     }
 
-    /** Connections in the handshake. */
+    /** Returns the count of connections in the handshake. */
     Counter handshakes() {
         return handshakes;
     }

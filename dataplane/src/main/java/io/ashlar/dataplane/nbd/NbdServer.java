@@ -39,14 +39,12 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NbdServer implements AutoCloseable {
 
-    /** A socket that accepts; its address has the port that was picked. */
+    /** A listening socket, and its address with the port that was bound. */
     private record Listening(SocketAddress address, Channel channel) {}
 
     private static final int BACKLOG = 1024;
 
-    /**
-     * A kernel is asked this often whether it is there; {@link ClientSocket} judges the answers.
-     */
+    /** The TCP keep-alive interval. {@link ClientSocket} decides when a client has timed out. */
     private static final int PROBE_SECONDS = 1;
 
     private static final int MAX_PROBES = 127;
@@ -61,10 +59,11 @@ public final class NbdServer implements AutoCloseable {
     private final List<Listening> listening = new ArrayList<>();
 
     /**
-     * Makes a server that does not listen yet.
+     * Creates a server that does not listen yet.
      *
-     * @param loops event loops: those of the volumes, so that a connection need not move far
-     * @param tls for listeners that offer TLS; client certificates are asked for as it says
+     * @param loops the event loops on which the volumes run
+     * @param tls the context for listeners that offer TLS; it decides whether client certificates
+     *     are requested
      */
     public NbdServer(
             EventLoopGroup loops,
@@ -81,7 +80,7 @@ public final class NbdServer implements AutoCloseable {
     /**
      * Listens on all addresses, or on none.
      *
-     * @throws StorageException naming the address that cannot be had
+     * @throws StorageException naming the address that cannot be bound
      */
     public void start(List<NbdListener> listeners) {
         for (NbdListener listener : listeners) {
@@ -102,7 +101,7 @@ public final class NbdServer implements AutoCloseable {
         }
     }
 
-    /** Where it listens, in the order given to {@link #start}, with the ports that were picked. */
+    /** Returns the bound addresses, in the order given to {@link #start}. */
     public List<SocketAddress> addresses() {
         return listening.stream().map(Listening::address).toList();
     }
@@ -112,7 +111,8 @@ public final class NbdServer implements AutoCloseable {
                 new ServerBootstrap()
                         .group(loops)
                         .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                        // All who wait: a few at each turn of a busy loop would time out.
+                        // Accept the whole backlog at once, or clients would time out on a busy
+                        // loop.
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
                                 new ServerChannelRecvByteBufAllocator()
@@ -148,7 +148,7 @@ public final class NbdServer implements AutoCloseable {
                 channel);
     }
 
-    /** Equips an accepted connection. */
+    /** Sets up an accepted connection. */
     private final class Accept extends ChannelInitializer<Channel> {
 
         private final NbdListener listener;
@@ -180,8 +180,8 @@ public final class NbdServer implements AutoCloseable {
     }
 
     /**
-     * Closes the connections to a volume, each once what is under way on it is answered, so that
-     * clients that connect again hear its size as it is now.
+     * Closes the connections to a volume once their requests in flight are answered, so that
+     * clients reconnect and learn its current size.
      */
     public void reconnect(VolumeId volume) {
         broadcast(new DisconnectRequest("the client must reconnect", one -> one.serves(volume)));
@@ -193,7 +193,7 @@ public final class NbdServer implements AutoCloseable {
         }
     }
 
-    /** Accepts no more, lets requests under way finish for some seconds, closes all. */
+    /** Stops accepting, waits up to 5 s for requests in flight, and closes all connections. */
     @Override
     public void close() {
         for (Listening one : listening) {
@@ -210,7 +210,7 @@ public final class NbdServer implements AutoCloseable {
         connections.close().awaitUninterruptibly();
     }
 
-    /** What clients have done with volumes through this server, by the volumes' names. */
+    /** Returns the cumulative client I/O through this server, by volume name. */
     public Map<String, ClientTotals> totals() {
         return service.metrics().totals();
     }

@@ -7,17 +7,20 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayDeque;
 
 /**
- * Replies on their way to the socket. They wait here as heap arrays and are copied into pooled
- * direct pieces only while the channel takes more, so many small replies go out in one system call
- * and a slow reader holds no direct memory beyond the channel's high-water mark. What a reply took
- * of the window is returned when the socket has taken it, so that memory is bounded whoever reads.
- * Confined to the channel's loop.
+ * The send queue for a connection's replies. They wait as heap arrays, and are copied into pooled
+ * direct buffers only while the channel is writable. Many small replies thus share a system call,
+ * and a slow reader holds no direct memory beyond the channel's high-water mark.
+ *
+ * <p>A reply's cost is returned to the window only when the socket has accepted it, so memory stays
+ * bounded however slowly the client reads. Confined to the channel's loop.
  */
 final class Outbox {
 
     private static final int PIECE_BYTES = 256 << 10;
 
-    /** A slice of an array; {@code cost} (not negative) is given back once it is sent. */
+    /**
+     * A slice of an array. A {@code cost} that is not negative is returned once the slice is sent.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(byte[] bytes, int from, int to, long cost) {}
 
@@ -32,20 +35,23 @@ final class Outbox {
     private int copied;
     private long held;
 
-    /** How many bytes of the next reply went ahead of it. */
+    /** How many bytes of the next reply were already sent as close probes. */
     private int ahead;
 
     private int leavingRequests;
     private long leavingCost;
 
-    /** {@code sent} is run when replies that the socket did not take at once have been taken. */
+    /**
+     * Creates a queue. {@code sent} runs when replies that had to wait for the socket have been
+     * sent.
+     */
     Outbox(Channel channel, Window window, Runnable sent) {
         this.channel = channel;
         this.window = window;
         this.sent = sent;
     }
 
-    /** Whether replies hold bytes and hardly leave; see {@link StallDetector}. */
+    /** Returns whether queued replies are making no progress; see {@link StallDetector}. */
     boolean stalled(long nowNanos, long stallNanos) {
         return outgoing.stalled(held > 0, nowNanos, stallNanos);
     }
@@ -63,7 +69,9 @@ final class Outbox {
         ahead = 0;
     }
 
-    /** Between replies: has something to send, if only a byte of the next reply's {@code magic}. */
+    /**
+     * Queues the next byte of the next reply's {@code magic} as a probe, if nothing else is queued.
+     */
     void addAhead(byte[] magic) {
         if (parts.isEmpty() && ahead < magic.length) {
             append(new Part(magic, ahead, ahead + 1, NO_COST));
@@ -76,12 +84,12 @@ final class Outbox {
         queued += part.to - part.from;
     }
 
-    /** Whether all has left for the channel. */
+    /** Returns whether all replies were passed to the channel. */
     boolean isEmpty() {
         return parts.isEmpty();
     }
 
-    /** Hands over as much as the channel takes, and flushes it. */
+    /** Writes while the channel is writable, and flushes it. */
     void drain() {
         boolean wrote = false;
         while (!parts.isEmpty() && channel.isWritable()) {
@@ -106,7 +114,7 @@ final class Outbox {
         if (unsent == null || unsent.totalPendingWriteBytes() == 0) {
             give(requests, cost);
         } else {
-            // Nothing follows what is before it, so it goes when all that is before it has gone.
+            // Writes complete in order, so this empty one completes after all earlier data.
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(_ -> {
                         give(requests, cost);
@@ -120,7 +128,7 @@ final class Outbox {
         window.give(requests, cost);
     }
 
-    /** Drops what is left: the channel is gone. */
+    /** Discards the queued replies after the channel has closed. */
     void clear() {
         while (!parts.isEmpty()) {
             long cost = parts.removeFirst().cost;

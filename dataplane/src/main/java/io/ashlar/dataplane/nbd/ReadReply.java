@@ -5,8 +5,8 @@ import io.ashlar.dataplane.nbd.protocol.Replies;
 import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 
 /**
- * The chunks that answer a read: data, and holes where they are worth a chunk of their own. All
- * data are at hand, so the last content chunk ends the reply.
+ * Splits the structured reply to a read into data chunks, and hole chunks for long runs of zeros.
+ * All data is available, so the last content chunk also ends the reply.
  */
 final class ReadReply {
 

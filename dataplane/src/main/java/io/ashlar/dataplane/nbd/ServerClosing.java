@@ -1,7 +1,7 @@
 package io.ashlar.dataplane.nbd;
 
-/** Told to every connection when the server closes. */
+/** The event that every connection receives when the server shuts down. */
 enum ServerClosing {
-    /** Finish what is under way, begin nothing. */
+    /** Finish the requests in flight, and start no more. */
     NOW
 }

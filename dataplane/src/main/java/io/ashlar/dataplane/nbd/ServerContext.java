@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What all connections of a server share. Thread-safe. */
+/** The state that all connections of an NBD server share. Thread-safe. */
 record ServerContext(
         VolumeDirectory directory,
         AccessRules rules,
@@ -47,12 +47,12 @@ record ServerContext(
                 new ConcurrentHashMap<>());
     }
 
-    /** Whether a loop slept, to be asked there only. */
+    /** Returns the stall detector of a loop, for use on that loop only. */
     Wakefulness wakefulness(EventLoop loop) {
         return watched.computeIfAbsent(loop, Wakefulness::new);
     }
 
-    /** The pool of a loop, to be used there only. */
+    /** Returns the byte pool of a loop, for use on that loop only. */
     BytePool pool(EventLoop loop) {
         return pools.computeIfAbsent(loop, _ -> new BytePool(budget, loop));
     }

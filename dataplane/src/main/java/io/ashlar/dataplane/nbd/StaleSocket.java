@@ -9,15 +9,15 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Removes the file of a unix socket on which nobody listens any more. */
+/** Removes the file of a unix socket on which no process listens any more. */
 final class StaleSocket {
 
     private StaleSocket() {}
 
     /**
-     * Makes way for a socket at this path. Netty's own sockets would replace whatever is there.
+     * Frees the path for a new socket. Netty's epoll transport would replace any file there.
      *
-     * @throws BindException if there is something else than a dead socket
+     * @throws BindException if the path holds anything other than a stale socket
      */
     static void makeWay(UnixDomainSocketAddress address) throws BindException {
         remove(address);
@@ -26,7 +26,7 @@ final class StaleSocket {
         }
     }
 
-    /** Leaves everything that is not a dead socket where it is. */
+    /** Deletes the file if it is a stale socket. */
     static void remove(UnixDomainSocketAddress address) {
         Path path = address.getPath();
         try {
@@ -37,7 +37,7 @@ final class StaleSocket {
                 Files.deleteIfExists(path);
             }
         } catch (IOException e) {
-            return; // there is no such file, or it is not ours to touch
+            return; // the file does not exist, or may not be deleted
         }
     }
 

@@ -1,28 +1,28 @@
 package io.ashlar.dataplane.nbd;
 
 /**
- * Whether a connection moves the bytes that it holds, judged from one look to the next; costs
- * nothing in between. Confined to its loop.
+ * Detects a connection that holds buffer space without transferring data. It compares byte counts
+ * between checks, so transfers need no clock reads. Confined to its loop.
  */
 final class StallDetector {
 
-    /** Less than this within the stall time is no progress. */
+    /** Transferring less than this within the stall time does not count as progress. */
     static final int MIN_BYTES = 1 << 20;
 
     private long sinceNanos;
     private long moved = MIN_BYTES;
 
-    /** So many bytes came, or went. */
+    /** Counts bytes that were received or sent. */
     void moved(long bytes) {
         moved += bytes;
     }
 
-    /** What is held now is not what was held before. */
+    /** Restarts the timeout at the next check, because a new payload has begun. */
     void restart() {
         moved = MIN_BYTES;
     }
 
-    /** Looks: whether something is held that has hardly moved for {@code stallNanos}. */
+    /** Returns whether bytes have been held without progress for {@code stallNanos}. */
     boolean stalled(boolean holding, long nowNanos, long stallNanos) {
         if (!holding || moved >= MIN_BYTES) {
             sinceNanos = nowNanos;

@@ -7,13 +7,14 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
-/** What a client proved when TLS was set up. */
+/** Reads a client's identity from its TLS session. */
 final class TlsPeer {
 
     private TlsPeer() {}
 
     /**
-     * The client's own certificate, verified against the configured authorities, if it sent one.
+     * Returns the client's certificate, verified against the configured authorities, if it sent
+     * one.
      */
     static Optional<X509Certificate> certificate(ChannelPipeline pipeline) {
         try {

@@ -19,20 +19,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The transmission phase of one connection: cuts requests out of the inflow, admits them through
- * the window, hands them to the volume and puts the replies into the outbox, in the order in which
- * they become ready. Runs on the volume's loop.
+ * The transmission phase of one connection. It parses requests, admits them through the window,
+ * submits them to the volume, and queues replies in the order of completion. Runs on the volume's
+ * loop.
  *
- * <p>A request whose header is read but for which the window has no room is <em>parked</em>:
- * nothing behind it is read. One that exceeds the volume's {@link FairShare}, or waits for a {@link
- * CloseProbe}, is <em>deferred</em>: reading goes on, for a client's close is seen only when what
- * lies before it has been read.
+ * <p>A request that does not fit into the window is <em>parked</em>: nothing after its header is
+ * read. A request that exceeds the volume's {@link FairShare}, or waits for a {@link CloseProbe},
+ * is <em>deferred</em>: reading continues, because a client's close is seen only after all earlier
+ * data has been read.
  */
 final class Transmission implements BytePool.Holder {
 
     private static final byte[] NOTHING = {};
 
-    /** A request that is whole and allowed, and has taken {@code cost} of the window. */
+    /** A complete, valid request that has taken {@code cost} bytes of the window. */
     private record Received(RequestHeader header, long cost, Runnable submit) {}
 
     private final ArrayDeque<Received> deferred = new ArrayDeque<>();
@@ -85,7 +85,7 @@ final class Transmission implements BytePool.Holder {
         window.pool().enter(this);
     }
 
-    /** Consumes the inflow as far as the window allows. */
+    /** Processes the input as far as the window allows. */
     void pump() {
         if (pumping || closed || held) {
             return;
@@ -114,48 +114,52 @@ final class Transmission implements BytePool.Holder {
         drop("the client is stalled and holds buffer space that other clients need");
     }
 
-    /** The volume is at its limit: nothing is asked for until {@link #wake}. */
+    /**
+     * Admits no more requests until {@link #wake}, because the volume has reached its rate limit.
+     */
     void throttle() {
         throttled = true;
     }
 
-    /** The rest is over: the next {@link #pump} reads on. */
+    /** Ends the throttling. The next {@link #pump} continues. */
     void wake() {
         throttled = false;
     }
 
-    /** Reads on, and executes nothing more until {@link #resume}. */
+    /** Keeps reading, but executes nothing until {@link #resume}. */
     void hold() {
         held = true;
         connection.reading(true);
     }
 
-    /** The end of {@link #hold}, if it was held. */
+    /** Ends a {@link #hold}, if there is one. */
     void resume() {
         held = false;
         pump();
     }
 
-    /** Puts the beginning of the next reply into the outbox, if there is to be one. */
+    /** Queues a byte of the next reply as a close probe, if a reply is outstanding. */
     void beginReply() {
         if (busy() && !closed) {
             outbox.addAhead(replies.magic());
         }
     }
 
-    /** Whether a request waits for room. */
+    /** Returns whether a request is waiting for the window. */
     boolean parked() {
         return parked;
     }
 
-    /** What was added to the outbox has left it: a disconnecting client may be let go. */
+    /**
+     * Called after the outbox is flushed. Closes an ending connection once all replies are sent.
+     */
     void drained() {
         if (ending && !closed && window.idle()) {
             connection.closeWhenSent();
         }
     }
 
-    /** Reads no more; closes when every request under way is answered. */
+    /** Stops reading, and closes once every request in flight is answered. */
     void end() {
         ending = true;
         abandonUnread();
@@ -164,12 +168,12 @@ final class Transmission implements BytePool.Holder {
         drained();
     }
 
-    /** Whether a client said that it disconnects, or this server closes. */
+    /** Returns whether the client or the server has begun to disconnect. */
     boolean ending() {
         return ending;
     }
 
-    /** What the client has sent and this has not executed; more may follow. */
+    /** Scans the requests that were received but not executed. More may follow. */
     UnprocessedRequests unprocessed() {
         UnprocessedRequests requests =
                 new UnprocessedRequests(session.dialect(), reader.ahead(), busy());
@@ -180,17 +184,17 @@ final class Transmission implements BytePool.Holder {
         return requests;
     }
 
-    /** Whether requests are under way. */
+    /** Returns whether requests are in flight. */
     boolean busy() {
         return !window.idle();
     }
 
-    /** After {@link #close}: whoever has not answered by now never will. */
+    /** After {@link #close}, releases the window of requests that never completed. */
     void forget() {
         window.close();
     }
 
-    /** The connection is gone; replies that still arrive go nowhere. */
+    /** Called when the connection has closed. Later results are discarded. */
     void close() {
         closed = true;
         ending = true;
@@ -200,7 +204,7 @@ final class Transmission implements BytePool.Holder {
         window.pool().leave(this);
     }
 
-    /** Forgets the requests that the volume has not been asked for. */
+    /** Discards the requests that were not submitted to the volume. */
     private void abandonUnread() {
         while (!deferred.isEmpty()) {
             window.give(deferred.remove().cost());
@@ -215,7 +219,7 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean step() {
-        // Also during a rest: what is deferred holds bytes that other volumes may wait for.
+        // Even while throttled: deferred requests hold bytes that other volumes may need.
         if (!deferred.isEmpty() && mayBegin(deferred.element().header())) {
             deferred.remove().submit().run();
             return !closed;
@@ -256,7 +260,7 @@ final class Transmission implements BytePool.Holder {
         parked = true;
     }
 
-    /** What a request holds in memory, at most. */
+    /** Returns the most memory that a request can hold. */
     private long cost(RequestHeader request) {
         return switch (Command.of(request.type())) {
             case READ, WRITE -> request.length();
@@ -268,7 +272,7 @@ final class Transmission implements BytePool.Holder {
 
     private boolean admit() {
         if (throttled) {
-            window.leave(); // nobody is to wait behind it for bytes that it does not take
+            window.leave(); // do not block the pool's queue while throttled
             return false;
         }
         if (!window.take(cost)) {

@@ -20,17 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a {@link Transmission} to its channel. Runs on the volume's loop, where the channel
- * lives. Replies that become ready while the socket is being read go out together when it is empty;
- * others at the end of the loop's current round.
+ * Connects a {@link Transmission} to its channel, and detects clients that have disconnected. Runs
+ * on the volume's loop. Replies that complete during a socket read are flushed together when the
+ * read ends, and others at the end of the loop iteration.
  */
 final class TransmissionHandler extends ChannelInboundHandlerAdapter implements ClientConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransmissionHandler.class);
 
-    /**
-     * What a client that has left is not answered in, it is not answered: takeovers are shorter.
-     */
+    /** How long a departed client's requests keep their bytes. Longer than any takeover. */
     private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(30);
 
     private final Channel channel;
@@ -53,7 +51,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     private Optional<Future<?>> socketCheck = Optional.empty();
     private Optional<UnprocessedRequests> unprocessed = Optional.empty();
 
-    /** What waits for the probe. */
+    /** The resend that is waiting for the close probe. */
     private Optional<Runnable> resend = Optional.empty();
 
     private boolean inputClosed;
@@ -102,7 +100,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         return volume.info().id().equals(Optional.of(id));
     }
 
-    /** Whether the rules have changed since the client was let in, and forbid what it may do. */
+    /** Returns whether the current rules grant less access than the session has. */
     boolean isForbidden() {
         return rules.access(client, AccessRules.volume(session.export()))
                         .compareTo(session.access())
@@ -110,9 +108,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     }
 
     /**
-     * Begins with what the client sent already.
+     * Starts with the input that is already buffered.
      *
-     * @param all whether it has closed its side behind that
+     * @param all whether the client has closed its side after that input
      */
     void start(boolean all) {
         clients.attached(client.address());
@@ -130,14 +128,14 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
                                         checkInterval.toNanos(),
                                         TimeUnit.NANOSECONDS));
         disconnectIfAffected(
-                DisconnectRequest.FORBIDDEN); // they may have changed since the client chose
+                DisconnectRequest.FORBIDDEN); // the rules may have changed since the handshake
         if (all) {
             inputClosed();
         }
         pump();
     }
 
-    /** A rest that began before ends earlier, in vain. */
+    /** Throttles the connection. The timer of an earlier throttle then has no effect. */
     private void throttle(long nanos) {
         long begun = ++throttles;
         transmission.throttle();
@@ -170,8 +168,8 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     }
 
     /**
-     * The loop slept. A client that has closed its side may have gone elsewhere: nothing of it is
-     * executed until all that it said is here, and tells.
+     * Handles a stall of the loop. A client that has closed its side may have moved to another
+     * server, so nothing is executed until its remaining input shows whether it sent NBD_CMD_DISC.
      */
     private void wake() {
         if (!inputClosed && !transmission.ending() && socket.closedByClient()) {
@@ -212,9 +210,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     }
 
     /**
-     * Another client is about to come: what lies before the close is not to be executed any more.
-     * It is read all the same, to tell a client that has lost nothing from one that is to hear of
-     * it.
+     * Handles a roll call before another client attaches. If this client has closed, its remaining
+     * requests are not executed. They are still read, to choose between an orderly close and a
+     * reset.
      */
     private void leaveIfClosed() {
         if (!transmission.ending() && socket.closedByClient()) {
@@ -230,7 +228,10 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         }
     }
 
-    /** The client has closed its side: it has left, unless it said so and awaits its answers. */
+    /**
+     * Handles a half-close. The client has left, unless it sent NBD_CMD_DISC and awaits its
+     * replies.
+     */
     private void inputClosed() {
         inputClosed = true;
         if (unprocessed.isPresent()) {
@@ -238,14 +239,14 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         } else if (!transmission.ending()) {
             UnprocessedRequests requests = transmission.unprocessed();
             if (!requests.disconnects()) {
-                detach(); // it may be asking elsewhere by now
+                detach(); // it may already be resending to another server
                 finishClose(requests);
             }
             transmission.resume();
         }
     }
 
-    /** Only a client that has all its answers sees an orderly end. */
+    /** Closes in order if every request was answered, and resets the connection otherwise. */
     private void finishClose(UnprocessedRequests requests) {
         if (requests.unanswered()) {
             abort("the client disconnected with requests in flight");
@@ -257,7 +258,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         closeWhenSent();
     }
 
-    /** Executes nothing more of what the client has sent. */
+    /** Resets the connection, and executes none of the client's remaining requests. */
     private void abort(String why) {
         LOG.info("{} is closed: {}", channel, why);
         metrics.dropped();
@@ -265,7 +266,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         socket.reset();
     }
 
-    /** At once: a channel may take its time to close. */
+    /** Detaches from the volume immediately, because closing a channel may take time. */
     private void detach() {
         if (!detached) {
             detached = true;
@@ -371,7 +372,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         var _ = channel.close();
     }
 
-    /** While a request waits for room, those who sit on it are looked for. */
+    /** Checks periodically for stalled connections while a request is parked. */
     private void watchForStalls() {
         if (!stallScheduled && transmission.parked()) {
             stallScheduled = true;

@@ -7,8 +7,8 @@ import io.ashlar.dataplane.nbd.protocol.RequestReader;
 import io.netty.buffer.ByteBuf;
 
 /**
- * What a client has sent and nobody has executed when it closes its side: gone through to find out
- * how the client takes its leave.
+ * Scans the requests that are still unexecuted when a client closes its side of the connection. It
+ * finds out whether they end with NBD_CMD_DISC, and whether any request lacks a reply.
  */
 final class UnprocessedRequests {
 
@@ -19,10 +19,10 @@ final class UnprocessedRequests {
     private boolean broken;
 
     /**
-     * Nothing yet.
+     * Starts a scan.
      *
-     * @param reader at the place where the words begin; it is used up
-     * @param unanswered whether a request before them has no answer
+     * @param reader positioned at the first unprocessed byte; the scan consumes it
+     * @param unanswered whether an earlier request has no reply yet
      */
     UnprocessedRequests(Dialect dialect, RequestReader reader, boolean unanswered) {
         this.dialect = dialect;
@@ -30,7 +30,7 @@ final class UnprocessedRequests {
         this.unanswered = unanswered;
     }
 
-    /** The next bytes; they are consumed. */
+    /** Consumes the next bytes. */
     void scan(ByteBuf in) {
         while (in.isReadable() && !disconnects && !broken) {
             switch (reader.next(in)) {
@@ -41,7 +41,7 @@ final class UnprocessedRequests {
         }
     }
 
-    /** The next request, whose payload is yet to come. */
+    /** Scans a request header whose payload has not been read. */
     void scan(RequestHeader request) {
         if (request.is(Command.DISC)) {
             disconnects = true;
@@ -50,18 +50,21 @@ final class UnprocessedRequests {
         unanswered = true;
         long payload = request.payloadBytes(dialect);
         if (payload < 0) {
-            broken = true; // more than anybody can send
+            broken = true; // 2^63 bytes or more
         } else if (payload > 0) {
             reader.skip(payload);
         }
     }
 
-    /** Whether the last of them is a disconnect: all before it is to be answered. */
+    /**
+     * Returns whether the requests end with a disconnect, so that all earlier ones must be
+     * answered.
+     */
     boolean disconnects() {
         return disconnects;
     }
 
-    /** Whether the client still waits for an answer to anything. */
+    /** Returns whether any request has no reply. */
     boolean unanswered() {
         return unanswered;
     }

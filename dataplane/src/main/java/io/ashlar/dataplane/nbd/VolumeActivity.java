@@ -5,16 +5,21 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The volumes that have clients at this server, and whether several are busy. Thread-safe. */
+/**
+ * Tracks the volumes that have clients on this server, and whether several are busy. Thread-safe.
+ */
 final class VolumeActivity {
 
-    /** A volume is busy for so long after a request. */
+    /** How long a volume counts as busy after a request. */
     private static final long BUSY_NANOS = 100_000_000;
 
-    /** It says so this often at most: loops are not to write one place at every request. */
+    /**
+     * The minimum interval between a volume's reports, so that requests rarely take the shared
+     * lock.
+     */
     private static final long REPORT_NANOS = 10_000_000;
 
-    /** A volume that is made anew under its name may live on another loop. */
+    /** Includes the loop, because a volume that is recreated under its name may run on another. */
     private record Key(String name, Executor loop) {}
 
     private record Activity(Volume of, long nanos) {}
@@ -22,10 +27,10 @@ final class VolumeActivity {
     private final Map<Key, Volume> volumes = new HashMap<>();
     private @Nullable Activity newest;
 
-    /** The newest of any other volume than that. */
+    /** The latest activity of any volume other than that of {@link #newest}. */
     private @Nullable Activity other;
 
-    /** A connection comes; it ends with {@link Volume#leave}. */
+    /** Registers a connection, which must call {@link Volume#leave} when it closes. */
     synchronized Volume enter(String name, Executor loop) {
         Volume volume = volumes.computeIfAbsent(new Key(name, loop), Volume::new);
         volume.connections++;
@@ -38,7 +43,7 @@ final class VolumeActivity {
         }
     }
 
-    /** Notes that a volume is busy; whether another one is, too. */
+    /** Records that a volume is busy, and returns whether another one is too. */
     private synchronized boolean busy(Activity activity) {
         if (newest != null && !newest.of.key.equals(activity.of.key)) {
             other = newest;
@@ -47,7 +52,7 @@ final class VolumeActivity {
         return other != null && activity.nanos - other.nanos < BUSY_NANOS;
     }
 
-    /** What all connections of a volume have under way. Confined to its loop. */
+    /** The bytes in flight on all connections of one volume. Confined to its loop. */
     final class Volume {
 
         private final Key key;
@@ -71,7 +76,10 @@ final class VolumeActivity {
             bytes += more;
         }
 
-        /** Whether it has so much under way while another volume is busy. */
+        /**
+         * Returns whether it has {@code share} bytes or more in flight while another volume is
+         * busy.
+         */
         boolean exceeds(long share) {
             return othersBusy && bytes >= share;
         }

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.nbd;
 
 /**
- * How much one connection may have under way: requests and payload bytes, counted from the header
- * until the socket has taken the reply. When it is full the socket is not read: the client feels it
- * as flow control. Confined to the connection's loop.
+ * Limits the requests and payload bytes in flight on one connection. A request counts from its
+ * header until the socket has accepted its reply. While the window is full the socket is not read,
+ * so TCP flow control slows the client. Confined to the connection's loop.
  */
 final class Window {
 
@@ -18,7 +18,10 @@ final class Window {
     private boolean refused;
     private boolean closed;
 
-    /** {@code wake} is run, perhaps in vain, when a refused request may be asked for again. */
+    /**
+     * Creates a window. {@code wake} runs, possibly spuriously, when a refused request may be
+     * retried.
+     */
     Window(int maxRequests, long maxBytes, BytePool pool, Runnable wake) {
         this.maxRequests = maxRequests;
         this.maxBytes = maxBytes;
@@ -26,7 +29,7 @@ final class Window {
         this.wake = wake;
     }
 
-    /** Takes room for one request; if there is none, asks to be woken. */
+    /** Reserves space for one request. If there is none, the connection is woken later. */
     boolean take(long cost) {
         boolean fits = requests < maxRequests && (bytes == 0 || bytes + cost <= maxBytes);
         if (!fits || !pool.take(this, bytes, cost)) {
@@ -39,12 +42,12 @@ final class Window {
         return true;
     }
 
-    /** Returns what a request took. */
+    /** Releases the space of one request. */
     void give(long cost) {
         give(1, cost);
     }
 
-    /** Returns what some requests took together. */
+    /** Releases the space of several requests. */
     void give(int count, long cost) {
         if (closed) {
             return;
@@ -57,40 +60,40 @@ final class Window {
         }
     }
 
-    /** Returns all that is left: what has no answer yet will have none. */
+    /** Releases all remaining space, including that of unanswered requests. */
     void close() {
         give(requests, bytes);
         closed = true;
     }
 
-    /** The payload bytes under way. */
+    /** Returns the payload bytes in flight. */
     long held() {
         return bytes;
     }
 
-    /** So many of them are of the spare share. */
+    /** Records that {@code count} of its bytes came from the spare share. */
     void tookSpare(long count) {
         spare += count;
     }
 
-    /** How many of those that are returned are of the spare share: that is filled first. */
+    /** Returns how many of the released bytes go to the spare share, which is refilled first. */
     long givesSpare(long count) {
         long given = Math.min(spare, count);
         spare -= given;
         return given;
     }
 
-    /** Where the bytes come from. */
+    /** Returns the pool that supplies its bytes. */
     BytePool pool() {
         return pool;
     }
 
-    /** Whether nothing is under way. */
+    /** Returns whether no request is in flight. */
     boolean idle() {
         return requests == 0;
     }
 
-    /** A refused request will not be asked for again. */
+    /** Stops waiting for space for a refused request. */
     void leave() {
         refused = false;
         pool.forget(this);

@@ -4,12 +4,12 @@ import io.ashlar.common.block.Blocks;
 import java.util.Arrays;
 
 /**
- * Finds long runs of zeros in read data, which are sent as holes. Costs next to nothing on data
- * (the first byte that differs ends the look at a block) and less than sending them on zeros.
+ * Finds long runs of zeros in read data, so that they can be sent as holes. Scanning a block stops
+ * at its first non-zero byte, and scanning zeros is cheaper than sending them.
  */
 final class ZeroRuns {
 
-    /** Shorter runs are sent as data: fewer chunks beat fewer bytes. */
+    /** Shorter runs are sent as data, because an extra chunk costs more than it saves. */
     static final int MIN_BYTES = 32 << 10;
 
     private static final byte[] ZEROS = new byte[Blocks.SIZE];
@@ -17,13 +17,18 @@ final class ZeroRuns {
     private final byte[] bytes;
     private final int skew;
 
-    /** Looks at bytes that begin at this offset of the volume; runs are of its whole blocks. */
+    /**
+     * Wraps data that starts at {@code offset} in the volume. Runs end at the volume's block
+     * boundaries.
+     */
     ZeroRuns(byte[] bytes, long offset) {
         this.bytes = bytes;
         this.skew = (int) offset & (Blocks.SIZE - 1);
     }
 
-    /** Where the zeros that begin at {@code from} end; {@code from} if there are none. */
+    /**
+     * Returns the end of the zeros that start at {@code from}, or {@code from} if there are none.
+     */
     int zerosEnd(int from) {
         int at = from;
         while (at < bytes.length) {
@@ -37,7 +42,8 @@ final class ZeroRuns {
     }
 
     /**
-     * Where, after {@code from}, the next run of {@link #MIN_BYTES} of zeros begins, or the end.
+     * Returns the start of the next run of at least {@link #MIN_BYTES} zeros, or the end of the
+     * data.
      */
     int dataEnd(int from) {
         int at = from;

@@ -1,10 +1,10 @@
 /**
- * The NBD server: what clients (qemu, libnbd, the Linux kernel) speak to attach a volume.
+ * The NBD server, through which clients such as qemu, libnbd and the Linux kernel attach volumes.
  *
- * <p>Follows the protocol document of the NBD project (doc/proto.md, fixed newstyle, and its
- * extended-headers extension) to the letter; {@code nbd.md} says what was chosen where the document
- * leaves a choice. {@link io.ashlar.dataplane.nbd.protocol.Handshake} and {@link
- * io.ashlar.dataplane.nbd.Transmission} decide, the two channel handlers connect them to sockets.
+ * <p>It implements the NBD specification (doc/proto.md: fixed newstyle, with extended headers).
+ * {@code nbd.md} lists its choices and deviations. {@link
+ * io.ashlar.dataplane.nbd.protocol.Handshake} and {@link io.ashlar.dataplane.nbd.Transmission} hold
+ * the protocol logic, and two channel handlers connect them to sockets.
  */
 @NullMarked
 package io.ashlar.dataplane.nbd;

@@ -3,10 +3,10 @@ package io.ashlar.dataplane.net;
 import io.ashlar.dataplane.net.wire.Identity;
 
 /**
- * What all links of a process share.
+ * The state that all links of a process share.
  *
- * @param self who speaks here
- * @param config the limits
- * @param metrics what is counted
+ * @param self this server's identity
+ * @param config the timeouts and limits
+ * @param metrics the counters
  */
 public record Endpoint(Identity self, LinkConfig config, LinkMetrics metrics) {}

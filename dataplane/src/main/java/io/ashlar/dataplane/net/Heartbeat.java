@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a link whose peer is gone without a word, frozen or cut off, from one that has nothing to
- * say (wire.md, "Links that fall silent"). A kernel answers for a frozen process, and a dead
- * machine resets nothing: only the peer's own loop can say that it is there. On the link's loop.
+ * The heartbeat timer of one link. It distinguishes a frozen or unreachable server from an idle one
+ * (wire.md, "Links that fall silent"). TCP cannot do that: the kernel acknowledges data for a
+ * frozen process, and a dead machine sends no reset. Runs on the link's loop.
  */
 final class Heartbeat {
 
-    /** What a beat does. */
+    /** The actions of the timer. */
     interface Listener {
 
-        /** Sends a sign of life. */
+        /** Sends a heartbeat. */
         void beat();
 
-        /** Nothing has come for too long. */
+        /** Reports that nothing was received within the timeout. */
         void silent(Duration since);
     }
 
@@ -29,10 +29,10 @@ final class Heartbeat {
     private Optional<ScheduledFuture<?>> next = Optional.empty();
 
     /**
-     * Does nothing until {@link #start}.
+     * Creates a timer that does nothing until {@link #start}.
      *
-     * @param timeout silence of the peer
-     * @param mayIdle whether a link without messages may beat less often
+     * @param timeout how long the remote server may be silent
+     * @param mayIdle whether a link without messages may send heartbeats less often
      */
     Heartbeat(Duration timeout, boolean mayIdle, Listener listener) {
         this.pace = new LinkPace(timeout, mayIdle, System.nanoTime());
@@ -46,12 +46,12 @@ final class Heartbeat {
         schedule();
     }
 
-    /** Something has come. */
+    /** Records that data was received. */
     void heard() {
         pace.heard(System.nanoTime());
     }
 
-    /** A message is sent; see {@link LinkPace#used}. */
+    /** Records that a message is sent; see {@link LinkPace#used}. */
     void used(boolean routine) {
         if (pace.used(routine)) {
             loop.ifPresent(this::start);

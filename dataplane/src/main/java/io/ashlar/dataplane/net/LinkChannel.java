@@ -30,11 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection from its first byte to its last: the hello, then messages. On its event loop only,
- * to which an accepted one moves after the hello.
+ * The Netty handler of one connection between servers: the hello exchange, then messages and
+ * heartbeats. Runs on the channel's event loop; an accepted channel moves to its shard's loop after
+ * the hello.
  *
- * <p>Owns the reader, the outbox and the order of events. Whatever is wrong with what the peer
- * sends ends this connection and nothing else.
+ * <p>Owns the frame reader and the outbox, and orders the {@link LinkHandler} events. Invalid input
+ * closes this connection and affects nothing else.
  */
 final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
 
@@ -56,7 +57,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     private boolean open = true;
     private boolean moving;
 
-    /** Whether this side has welcomed the caller, which has sent nothing since. */
+    /** True after this side has sent WELCOME and before the next frame, which may be a REFUSAL. */
     private boolean mayBeRefused;
 
     private String reason = "closed by the peer";
@@ -66,10 +67,10 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     private long bytesRead;
 
     /**
-     * Of a connected or accepted channel.
+     * Creates the handler of an outgoing or accepted channel.
      *
-     * @param called whom this side called; empty if it accepted
-     * @param home the loop on which an accepted link is to live, by the shard that its hello names
+     * @param called the server that this side connected to; empty for an accepted channel
+     * @param home maps the shard in the hello to the loop for an accepted link
      */
     LinkChannel(
             Channel channel,
@@ -88,7 +89,8 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         boolean mayIdle = called.filter(peer -> peer.shard() != PeerTarget.PROBE).isPresent();
         heartbeat =
                 new Heartbeat(silenceTimeout(endpoint.config()), mayIdle, new HeartbeatListener());
-        // A sign of life may wait behind megabytes on a slow network: that they go counts, too.
+        // On a slow network a PING may queue behind megabytes, so send progress also counts as a
+        // sign of life.
         outbox =
                 new Outbox(
                         channel,
@@ -97,7 +99,9 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
                         heartbeat::heard);
     }
 
-    /** The side that answers is the more patient one: it is the other that finds another way. */
+    /**
+     * The accepting side waits twice as long, because the connecting side is the one that reacts.
+     */
     private Duration silenceTimeout(LinkConfig config) {
         return called.isPresent() ? config.silence() : Durations.times(config.silence(), 2, 1);
     }
@@ -110,7 +114,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         awaitHello(HELLO_CHECKS);
     }
 
-    /** In steps, so that a pause of this loop uses up only one of them. */
+    /** Times the hello in steps, so that a stall of this loop uses up only one of them. */
     private void awaitHello(int checksLeft) {
         var _ =
                 channel.eventLoop()
@@ -122,7 +126,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
 
     private void checkGreeted(int checksLeft) {
         if (!channel.eventLoop().inEventLoop()) {
-            channel.eventLoop().execute(() -> checkGreeted(checksLeft)); // it has moved meanwhile
+            channel.eventLoop().execute(() -> checkGreeted(checksLeft)); // the loop has changed
         } else if (open && link.isEmpty()) {
             if (checksLeft > 0) {
                 awaitHello(checksLeft);
@@ -198,14 +202,14 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
-    /** Who is asked whether it is there says so at once. */
+    /** Answers a PING immediately. */
     private void heartbeatReceived(FrameType frame) {
         if (frame == FrameType.PING) {
             sendHeartbeat(FrameType.PONG);
         }
     }
 
-    /** Flushed at once: on a busy loop, the end of the turn lies behind all queued tasks. */
+    /** Flushes immediately: on a busy loop, the normal flush runs after all queued tasks. */
     private void sendHeartbeat(FrameType type) {
         writer.begin(type, 0, 0, 0, 0);
         outbox.add(writer);
@@ -228,7 +232,9 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
-    /** To where its messages will be handled, so that none of them changes threads. */
+    /**
+     * Moves the channel to the loop that handles its messages, to avoid a thread handoff for each.
+     */
     private void moveTo(EventLoop loop, Hello theirs, int version) {
         moving = true;
         channel.config().setAutoRead(false);
@@ -306,9 +312,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
-    /**
-     * Ends the connection for what came over it; before the hello is done, the peer is told why.
-     */
+    /** Closes the connection after invalid input. During the hello, it first sends the reason. */
     private void refuse(StorageException e) {
         if (!open) {
             return;
@@ -341,7 +345,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         }
     }
 
-    /** A broken connection, or a handler that threw: either way this link is over. */
+    /** Closes the link after an I/O error or an exception from its handler. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         Optional<String> tls = tlsFailure(cause);
@@ -356,14 +360,14 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         close(tls.orElseGet(() -> describe(cause)));
     }
 
-    /** Netty names the system call and the number of its error. */
+    /** Strips the system call and error number that Netty puts before the message. */
     private static String describe(Throwable failure) {
         return failure instanceof IOException
                 ? String.valueOf(failure.getMessage()).replaceFirst(".*error\\(-\\d+\\): ", "")
                 : failure.toString();
     }
 
-    /** What TLS found wrong; it comes wrapped in what the decoder threw. */
+    /** Returns the TLS error, if any, which the decoder wraps in its own exception. */
     private static Optional<String> tlsFailure(Throwable failure) {
         for (Throwable next = failure; next != null; next = next.getCause()) {
             if (next instanceof SSLException) {
@@ -373,7 +377,7 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         return Optional.empty();
     }
 
-    /** What this side does at a beat. */
+    /** Sends PINGs from the connecting side, and closes a link that has timed out. */
     private final class HeartbeatListener implements Heartbeat.Listener {
 
         @Override

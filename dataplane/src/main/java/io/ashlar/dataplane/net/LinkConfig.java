@@ -4,19 +4,19 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The limits of links.
+ * The timeouts and limits of links.
  *
- * @param connectTimeout after which a connection attempt has failed; at least 1 ms
- * @param helloTimeout after which a connection without a completed hello is closed
- * @param minBackoff between a failure and the next attempt, at first
- * @param maxBackoff the same, after many failures; after a link or an attempt that lasted longer
- *     than this, the pauses start over at {@code minBackoff}
- * @param maxOutboundBytes what may wait in one link for the network; a link that is sent more is
- *     closed. At least one frame (2 MiB)
- * @param maxAccepted how many connections a listener holds; more are closed at once
- * @param silence after which the side that connected closes a link on which nothing has come; the
- *     side that accepted waits twice as long. At least 4 ms
- * @param tls without it links are plain TCP
+ * @param connectTimeout the timeout of a connection attempt; at least 1 ms
+ * @param helloTimeout the timeout of the hello exchange
+ * @param minBackoff the initial delay between a failure and the next attempt
+ * @param maxBackoff the longest such delay; it resets to {@code minBackoff} after a link or attempt
+ *     that lasted longer than this
+ * @param maxOutboundBytes the bytes that one link may queue for sending before it is closed; at
+ *     least 2 MiB, to hold any frame
+ * @param maxAccepted the connections that a listener accepts; further ones are closed immediately
+ * @param silence how long the connecting side may receive nothing before it closes the link; the
+ *     accepting side waits twice as long. At least 4 ms
+ * @param tls the TLS contexts; empty for plain TCP
  */
 public record LinkConfig(
         Duration connectTimeout,
@@ -28,7 +28,7 @@ public record LinkConfig(
         Duration silence,
         Optional<LinkTls> tls) {
 
-    /** What suits a local network. */
+    /** The defaults, suitable for a local network. */
     public static final LinkConfig DEFAULT =
             new LinkConfig(
                     Duration.ofSeconds(1),
@@ -52,7 +52,7 @@ public record LinkConfig(
         }
     }
 
-    /** The same with another bound on what waits in a link. */
+    /** Returns a copy with another send queue limit. */
     public LinkConfig withMaxOutboundBytes(int bytes) {
         return new LinkConfig(
                 connectTimeout,
@@ -65,7 +65,7 @@ public record LinkConfig(
                 tls);
     }
 
-    /** The same with another time for the hello. */
+    /** Returns a copy with another hello timeout. */
     public LinkConfig withHelloTimeout(Duration timeout) {
         return new LinkConfig(
                 connectTimeout,
@@ -78,7 +78,7 @@ public record LinkConfig(
                 tls);
     }
 
-    /** The same, with TLS or without. */
+    /** Returns a copy with other TLS contexts, or without TLS. */
     public LinkConfig withTls(Optional<LinkTls> chosen) {
         return new LinkConfig(
                 connectTimeout,
@@ -91,7 +91,7 @@ public record LinkConfig(
                 chosen);
     }
 
-    /** The same with another bound on accepted connections. */
+    /** Returns a copy with another limit on accepted connections. */
     public LinkConfig withMaxAccepted(int links) {
         return new LinkConfig(
                 connectTimeout,
@@ -104,7 +104,7 @@ public record LinkConfig(
                 tls);
     }
 
-    /** The same with another bound on silence. */
+    /** Returns a copy with another heartbeat timeout. */
     public LinkConfig withSilence(Duration time) {
         return new LinkConfig(
                 connectTimeout,

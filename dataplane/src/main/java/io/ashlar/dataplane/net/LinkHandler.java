@@ -1,41 +1,43 @@
 package io.ashlar.dataplane.net;
 
 /**
- * What happens on links, told on each link's event loop: once {@code up}, any number of {@code
- * received}, once {@code down}, never from within a call of the link's methods.
+ * Receives the events of links, on each link's event loop: {@code up} once, {@code received} any
+ * number of times, then {@code down} once. No event is delivered from within a call to the link.
  *
- * @param <S> what this side sends
- * @param <R> what it receives
+ * @param <S> the messages that this side sends
+ * @param <R> the messages that it receives
  */
 public interface LinkHandler<S, R> {
 
     /**
-     * The peer's machine has accepted a connection; {@code up} or {@code failed} follows. Told to
-     * the side that connects.
+     * Called on the connecting side when TCP has connected. Either {@code up} or {@code failed}
+     * follows.
      */
     default void connected() {}
 
-    /** Bytes have come over a link that is up, be it only a sign of life or a part of a frame. */
+    /**
+     * Called when any bytes arrive on a link that is up, including a heartbeat or part of a frame.
+     */
     default void heard(PeerLink<S> link) {}
 
-    /** The peer has said hello: messages may flow. */
+    /** Called when the hello exchange is complete and messages may be sent. */
     void up(PeerLink<S> link);
 
-    /** A message, in the order of sending. Its payloads have been verified. */
+    /** Delivers a message, in the order of sending. Its payload checksums have been verified. */
     void received(PeerLink<S> link, R message);
 
     /**
-     * An attempt to connect has failed before the link was up; the next follows by itself. Told to
-     * the side that connects.
+     * Called on the connecting side when an attempt fails before the link is up. The connector
+     * retries automatically.
      *
-     * @param reason for people
+     * @param reason a human-readable description
      */
     default void failed(String reason) {}
 
     /**
-     * The link is no more. Messages under way in either direction may be lost.
+     * Called when the link has closed. Messages in flight in either direction may be lost.
      *
-     * @param reason for people
+     * @param reason a human-readable description
      */
     void down(PeerLink<S> link, String reason);
 }

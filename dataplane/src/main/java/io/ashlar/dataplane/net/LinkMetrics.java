@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the links of a process count and, at most once a second, say. What is said about a host is
- * said again only after ten minutes: connecting is tried for ever. Thread-safe; one per registry.
+ * The counters and rate-limited warnings of a process's links. It logs at most one warning a
+ * second, and repeats the same warning about a host only after ten minutes, because connectors
+ * retry indefinitely. Thread-safe; create one for each registry.
  */
 public final class LinkMetrics {
 
@@ -31,7 +32,7 @@ public final class LinkMetrics {
     private final Counter overflowed;
     private final Counter silent;
 
-    /** Of the newest {@link #REMEMBERED} matters, when each was said. */
+    /** When each of the last {@link #REMEMBERED} distinct warnings was logged. */
     private final Map<String, Long> loggedAt = new LinkedHashMap<>();
 
     private long lastWarning = System.nanoTime() - QUIET_NANOS;
@@ -71,12 +72,12 @@ public final class LinkMetrics {
         overflowed.inc();
     }
 
-    /** A link was closed because nothing came over it. */
+    /** Counts a link that was closed by its heartbeat timeout. */
     void silent() {
         silent.inc();
     }
 
-    /** A connection was refused or closed for what it said. */
+    /** Counts and logs a connection that was refused, or closed because of invalid input. */
     void refused(Object remote, ErrorCode code, String why) {
         registry.counter("net.links.refused." + code.name().toLowerCase(Locale.ROOT)).inc();
         if (shouldLog(host(remote) + code + why, System.nanoTime())) {
@@ -105,7 +106,7 @@ public final class LinkMetrics {
         return count == 0 ? "" : " (" + count + " earlier warnings suppressed)";
     }
 
-    /** The port of one who connects is another each time. */
+    /** Omits the port, which differs for each incoming connection. */
     private static String host(Object remote) {
         return remote instanceof InetSocketAddress address
                 ? address.getHostString()

@@ -3,21 +3,21 @@ package io.ashlar.dataplane.net;
 import java.time.Duration;
 
 /**
- * Judges at each beat of a link whether its peer has been silent for too long, and says when the
- * next beat is. Time is passed in, as nanoseconds of any monotonic clock.
+ * Decides a link's heartbeat interval, and whether the remote server has timed out. Time is passed
+ * in as nanoseconds of any monotonic clock.
  *
- * <p>A link over which nothing was sent for a while may rest: it has one beat where it had four, as
- * long as its peer answers each. The first message ends that, and the peer's time begins with it:
- * no request waits longer than on a link that never rests.
+ * <p>A link that has sent no message for a while becomes idle: it sends a quarter as many
+ * heartbeats, as long as each is answered. The next message ends the idle state and restarts the
+ * timeout, so failures are detected as quickly as on an active link.
  *
- * <p>Guarantees that a peer is not blamed for the sleep of this very loop: after one, what came
- * meanwhile is read before silence is judged.
+ * <p>A stall of the local event loop never causes a timeout. The check is skipped once after a
+ * stall, so that the loop can first read what arrived meanwhile.
  */
 final class LinkPace {
-    /** Within the time that a peer may be silent. */
+    /** The number of heartbeats within one timeout. */
     static final int BEATS = 4;
 
-    /** Without a message, before a rest. */
+    /** The number of heartbeats without a message after which a link is idle. */
     static final int QUIET_BEATS = 40;
 
     private final long timeoutNanos;
@@ -27,9 +27,10 @@ final class LinkPace {
     private long quietBeats;
 
     /**
-     * Begins as if the peer had just been heard.
+     * Starts as if data had just been received.
      *
-     * @param mayIdle whether each beat asks the peer for an answer
+     * @param mayIdle whether the link may become idle, which requires that this side sends the
+     *     PINGs
      */
     LinkPace(Duration timeout, boolean mayIdle, long now) {
         this.timeoutNanos = timeout.toNanos();
@@ -37,7 +38,7 @@ final class LinkPace {
         restart(now);
     }
 
-    /** The peer's time begins now. */
+    /** Restarts the timeout. */
     void restart(long now) {
         heardAt = now;
         beatAt = now;
@@ -52,10 +53,10 @@ final class LinkPace {
     }
 
     /**
-     * A message is sent; returns whether that ends a rest.
+     * Records that a message is sent, and returns whether the link was idle.
      *
-     * @param routine whether an idle link carries such, too: the rest goes on once the peer is
-     *     heard
+     * @param routine whether idle links also carry this message; the link is then idle again after
+     *     the next reply
      */
     boolean used(boolean routine) {
         boolean wasIdle = isIdle();
@@ -63,7 +64,7 @@ final class LinkPace {
         return wasIdle;
     }
 
-    /** A beat; returns whether the peer is to be given up. */
+    /** Called at each heartbeat. Returns whether the remote server has timed out. */
     boolean timedOut(long now) {
         boolean stalled = now - beatAt > pauseNanos() + timeoutNanos / BEATS;
         boolean heard = heardAt - beatAt > 0;
@@ -72,12 +73,12 @@ final class LinkPace {
         if (heard) {
             quietBeats++;
         } else if (wasIdle) {
-            quietBeats = 0; // the question may have left late: one more beat, and a short one
+            quietBeats = 0; // the PING may have left late: allow one more short interval
         }
         return !wasIdle && !stalled && now - heardAt > timeoutNanos;
     }
 
-    /** Until the next beat. */
+    /** Returns the time until the next heartbeat. */
     long pauseNanos() {
         return isIdle() ? timeoutNanos : timeoutNanos / BEATS;
     }

@@ -6,14 +6,14 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 
 /**
- * Mutual TLS between peers.
+ * The contexts for mutual TLS between servers.
  *
- * @param accepting asks for the peer's certificate and insists on it
- * @param connecting shows its own certificate
+ * @param accepting requires a certificate from the connecting server
+ * @param connecting presents this server's certificate
  */
 public record LinkTls(SslContext accepting, SslContext connecting) {
 
-    /** A link that has fallen silent is not kept for a farewell that nobody takes. */
+    /** Short, so that closing a dead link does not wait for TLS close_notify to be sent. */
     private static final long CLOSE_NOTIFY_MILLIS = 100;
 
     SslHandler accept(ByteBufAllocator memory) {

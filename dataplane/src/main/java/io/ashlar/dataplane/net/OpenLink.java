@@ -6,7 +6,7 @@ import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 
-/** A link after its hello. On its event loop only. */
+/** A link that has completed its hello exchange. Confined to its event loop. */
 final class OpenLink<S> implements PeerLink<S> {
 
     private final LinkChannel<S, ?> owner;

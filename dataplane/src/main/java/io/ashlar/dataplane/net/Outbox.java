@@ -6,18 +6,19 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 
 /**
- * What a link has yet to give to the network. Frames are copied into direct chunks, and chunks go
- * out at the end of the loop's turn, or when they are full; while the network is behind, a chunk is
- * filled up first, so that what is held stays close to what is waiting. On the link's loop only.
+ * The send queue of a link. Frames are copied into direct buffers (chunks), which are written when
+ * full or at the end of the loop iteration. While the socket is congested, a chunk is filled
+ * completely first, so that memory use stays close to the queued bytes. Confined to the link's
+ * loop.
  *
- * <p>Copying is deliberate: NIO copies a heap array to direct memory anyway, and one chunk for many
- * frames spares each a buffer, a promise and an iovec (wire.md, "How frames are written").
+ * <p>Copying is deliberate: NIO copies a heap array to direct memory anyway, and frames that share
+ * a chunk also share its buffer, promise and iovec (wire.md, "How frames are written").
  */
 final class Outbox {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** Most turns send little, and a loop keeps small buffers at hand. */
+    /** Small, because most iterations send little and each loop caches small buffers. */
     private static final int FIRST_CHUNK_BYTES = 8 << 10;
 
     private final Channel channel;
@@ -31,13 +32,13 @@ final class Outbox {
     private int chunksInNetwork;
     private boolean turnEndAwaited;
 
-    /** Whether the network has yet to take chunks of an earlier turn. */
+    /** Whether chunks of an earlier iteration are still waiting for the socket. */
     private boolean behind;
 
     /**
-     * Empty.
+     * Creates an empty queue.
      *
-     * @param progress called when the network has taken something, and more is waiting
+     * @param progress called when the socket has accepted a chunk and more data is queued
      */
     Outbox(Channel channel, long maxBytes, LinkMetrics metrics, Runnable progress) {
         this.progress = progress;
@@ -46,7 +47,7 @@ final class Outbox {
         this.metrics = metrics;
     }
 
-    /** Takes the frame, or returns false if too much is waiting already. */
+    /** Queues the frame, or returns false if that would exceed the limit. */
     boolean add(FrameWriter frame) {
         int length = frame.length();
         if (waitingBytes + length > maxBytes) {
@@ -107,20 +108,20 @@ final class Outbox {
         }
     }
 
-    /** Sends at once, unless the network still holds earlier chunks. */
+    /** Sends immediately, unless earlier chunks are still waiting for the socket. */
     void flushUnlessBusy() {
         if (chunksInNetwork == 0) {
             flush();
         }
     }
 
-    /** Sends at once. */
+    /** Sends immediately. */
     void flush() {
         handOver();
         channel.flush();
     }
 
-    /** Lets go of what no one will send any more; nothing is added afterwards. */
+    /** Releases the unsent chunk. Nothing may be added afterwards. */
     void release() {
         chunk.release();
         chunk = Unpooled.EMPTY_BUFFER;

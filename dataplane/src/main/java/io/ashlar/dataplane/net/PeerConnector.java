@@ -17,9 +17,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a link to one peer while it is wanted: connects, says hello, and when that fails or the
- * link breaks, begins again after a growing, jittered pause. Everything but name resolution happens
- * on its event loop.
+ * Maintains a link to one remote server. If connecting fails or the link breaks, it retries with
+ * exponential backoff and jitter. Everything except name resolution runs on its event loop.
  */
 public final class PeerConnector implements AutoCloseable {
 
@@ -35,10 +34,10 @@ public final class PeerConnector implements AutoCloseable {
     private long beganAtNanos;
 
     /**
-     * Does nothing until {@link #start()}.
+     * Creates a connector that does nothing until {@link #start()}.
      *
-     * @param loop where all events of all links to this peer are delivered
-     * @param handler told of each link in turn: {@code down} of one precedes {@code up} of the next
+     * @param loop the loop on which all events of its links are delivered
+     * @param handler receives the events; {@code down} of one link precedes {@code up} of the next
      */
     public PeerConnector(
             EventLoop loop,
@@ -67,7 +66,7 @@ public final class PeerConnector implements AutoCloseable {
         backoffNanos = endpoint.config().minBackoff().toNanos();
     }
 
-    /** Begins to connect. Thread-safe; to be called once. */
+    /** Starts connecting. Thread-safe; call once. */
     public void start() {
         loop.execute(() -> {
             wanted = true;
@@ -75,7 +74,7 @@ public final class PeerConnector implements AutoCloseable {
         });
     }
 
-    /** The link is wanted no more; if it is up, {@code down} follows. Thread-safe. */
+    /** Stops connecting and closes the link. If it was up, {@code down} follows. Thread-safe. */
     @Override
     public void close() {
         loop.execute(() -> {
@@ -86,7 +85,7 @@ public final class PeerConnector implements AutoCloseable {
         });
     }
 
-    /** Asking a name server may take seconds, which no event loop has. */
+    /** Resolves the name off the event loop, because DNS may block for seconds. */
     private void resolve() {
         Thread.ofVirtual()
                 .name("resolve-" + peer.server())
@@ -124,7 +123,8 @@ public final class PeerConnector implements AutoCloseable {
                                 })
                         .connect(address);
         channel = Optional.of(attempt.channel());
-        // A channel that could not be made, for want of file descriptors, is never closed either.
+        // Do not rely on the close future: it never completes for a channel that could not be
+        // created, as when file descriptors run out.
         attempt.addListener(connected -> {
             if (connected.isSuccess()) {
                 attempt.channel().closeFuture().addListener(_ -> ended());
@@ -153,7 +153,7 @@ public final class PeerConnector implements AutoCloseable {
                                 handler));
     }
 
-    /** Comes for links that broke and for attempts that failed alike. */
+    /** Schedules the next attempt after a link has closed or an attempt has failed. */
     private void ended() {
         channel = Optional.empty();
         if (!wanted || loop.isShuttingDown()) {
@@ -161,11 +161,11 @@ public final class PeerConnector implements AutoCloseable {
         }
         long min = endpoint.config().minBackoff().toNanos();
         long max = endpoint.config().maxBackoff().toNanos();
-        // What lasted longer than the longest pause needs no pause to keep the attempts apart.
+        // An attempt that outlasted the longest backoff has already spaced the attempts out.
         if (System.nanoTime() - beganAtNanos > max) {
             backoffNanos = min;
         }
-        // Half of the pause is random, so that the links of a returning server do not come at once.
+        // Half of the delay is random, so that not all links hit a restarted server at once.
         long pause = backoffNanos / 2 + ThreadLocalRandom.current().nextLong(backoffNanos / 2 + 1);
         backoffNanos = Math.min(2 * backoffNanos, max);
         var _ = loop.schedule(this::retry, pause, TimeUnit.NANOSECONDS);

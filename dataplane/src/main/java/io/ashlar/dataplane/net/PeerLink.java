@@ -5,37 +5,41 @@ import io.ashlar.dataplane.net.wire.WireCodec;
 import io.netty.channel.EventLoop;
 
 /**
- * A connection to a peer that has said hello. All methods are to be called on its {@link #loop()}.
+ * A connection to another server that has completed the hello exchange. All methods must be called
+ * on its {@link #loop()}.
  *
- * @param <S> what this side sends: {@code ToPeer} if it connected, {@code FromPeer} if it accepted
+ * @param <S> the messages that this side sends: {@code ToPeer} if it connected, {@code FromPeer} if
+ *     it accepted
  */
 public interface PeerLink<S> {
 
-    /** Who is at the other end. */
+    /** Returns the identity of the remote server. */
     Identity peer();
 
-    /** The shard that the connecting side named in its hello. */
+    /** Returns the shard that the connecting side named in its hello. */
     int shard();
 
-    /** Where all of the link's events are delivered. */
+    /** Returns the loop on which the link's events are delivered. */
     EventLoop loop();
 
     /**
-     * Sends after everything sent before. The bytes leave at the end of the loop's current turn,
-     * together. A link that is down swallows the message: its {@code down} has been or will be
-     * delivered. A link whose waiting bytes would exceed their bound goes down.
+     * Queues a message, in order. Messages are flushed together at the end of the loop iteration. A
+     * closed link discards the message; its {@code down} has been or will be delivered. The link is
+     * closed if its send queue would exceed the limit.
      *
      * @throws IllegalArgumentException if the message exceeds the limits of a frame ({@link
      *     WireCodec}); the link stays up
      */
     void send(S message);
 
-    /** Whether the peer knows of clients' arrivals and roll calls (wire.md, version 3). */
+    /** Returns whether the remote server supports roll calls (wire.md, version 3). */
     boolean callsRoll();
 
-    /** Whether the peer knows of snapshots (wire.md, version 4). */
+    /** Returns whether the remote server supports snapshots (wire.md, version 4). */
     boolean keepsSnapshots();
 
-    /** Ends the link. Nothing more is received; {@code down} follows, not within this call. */
+    /**
+     * Closes the link. No more messages are delivered, and {@code down} follows after this call.
+     */
     void close(String reason);
 }

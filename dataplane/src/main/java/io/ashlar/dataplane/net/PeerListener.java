@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/** Accepts links from peers: requests come in, replies go out. Thread-safe. */
+/** Accepts links from other servers, which send requests and receive replies. Thread-safe. */
 public final class PeerListener implements AutoCloseable {
 
     private final Endpoint endpoint;
@@ -32,7 +32,10 @@ public final class PeerListener implements AutoCloseable {
             new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
     private final Channel server;
 
-    /** Accepts, reads hellos and answers probes: it has no other work that could delay that. */
+    /**
+     * A dedicated loop that accepts, reads hellos and answers probes, so that I/O cannot delay
+     * them.
+     */
     private final EventLoopGroup acceptor;
 
     private PeerListener(
@@ -70,14 +73,13 @@ public final class PeerListener implements AutoCloseable {
     }
 
     /**
-     * Begins to listen.
+     * Starts listening.
      *
-     * @param address port 0 for any free one
-     * @param loops on which links live; the listener runs one more of their kind
-     * @param home one of the loops, where a link lives whose hello names this shard, from 0 to
-     *     65,534
-     * @param handler told of every link on that link's loop; shared by all of them
-     * @throws StorageException {@code IO} if the address cannot be had
+     * @param address the listen address; port 0 for any free one
+     * @param loops the loops for links; the listener starts one more with the same transport
+     * @param home maps the shard in a hello, from 0 to 65,534, to one of {@code loops}
+     * @param handler receives the events of all links, each on that link's loop
+     * @throws StorageException {@code IO} if the address cannot be bound
      */
     public static PeerListener bind(
             HostPort address,
@@ -113,7 +115,7 @@ public final class PeerListener implements AutoCloseable {
                                 handler));
     }
 
-    /** Where it listens. */
+    /** Returns the bound address. */
     public HostPort address() {
         InetSocketAddress local = (InetSocketAddress) server.localAddress();
         return new HostPort(local.getAddress().getHostAddress(), local.getPort());

@@ -4,16 +4,16 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 
 /**
- * Whom a connector calls.
+ * The destination of a connector.
  *
- * @param server who must answer there; anyone else is refused
- * @param address where
- * @param shard which of the caller's shards calls, from 0; a hint for spreading links over the
- *     threads of the other side
+ * @param server the server that must answer; any other is refused
+ * @param address its address
+ * @param shard the caller's shard, from 0; the remote server uses it to choose a thread for the
+ *     link
  */
 public record PeerTarget(ServerId server, HostPort address, int shard) {
 
-    /** The shard of a link that only asks whether the peer's process runs (wire.md, "Probes"). */
+    /** The shard number that marks a link as a liveness probe (wire.md, "Probes"). */
     public static final int PROBE = 0xFFFF;
 
     /** Checks the bound. */

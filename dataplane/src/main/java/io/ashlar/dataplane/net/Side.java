@@ -9,8 +9,8 @@ import io.ashlar.dataplane.net.wire.FrameWriter;
 import io.ashlar.dataplane.net.wire.WireCodec;
 
 /**
- * What differs between the two ends of a link: which messages go out and come in, and who says
- * hello first.
+ * The differences between the two ends of a link: the messages that each sends and receives, and
+ * its hello and heartbeat frames.
  */
 public sealed interface Side<S, R> {
 
@@ -21,16 +21,16 @@ public sealed interface Side<S, R> {
 
     R decode(FrameHeader header, BodyReader body);
 
-    /** Whether a frame of this type may come once the link is up. */
+    /** Returns whether a frame of this type may be received once the link is up. */
     boolean accepts(FrameType type);
 
-    /** The frame that the other side greets with. */
+    /** Returns the type of the other side's hello frame. */
     FrameType greeting();
 
-    /** The frame by which the other side shows that it is there. */
+    /** Returns the type of the other side's heartbeat frame. */
     FrameType beat();
 
-    /** Requests out, replies in. */
+    /** The side that sends requests and receives replies. */
     record Connecting() implements Side<ToPeer, FromPeer> {
 
         @Override
@@ -59,7 +59,7 @@ public sealed interface Side<S, R> {
         }
     }
 
-    /** Replies out, requests in. */
+    /** The side that receives requests and sends replies. */
     record Accepting() implements Side<FromPeer, ToPeer> {
 
         @Override

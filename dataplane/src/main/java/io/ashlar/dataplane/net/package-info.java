@@ -1,11 +1,11 @@
 /**
- * The links between data-plane servers; what they carry is in {@code wire}.
+ * The TCP links between storage servers. Their frame format is in {@code wire}.
  *
- * <p>A server opens links to its peers ({@link io.ashlar.dataplane.net.PeerConnector}) and accepts
- * theirs ({@link io.ashlar.dataplane.net.PeerListener}). Requests flow from the side that
- * connected, replies from the side that accepted. A link is ordered and checked; it loses what was
- * under way when it breaks, and the state machines above it treat that as the end of their
- * sessions. All of a link's state is touched on its one event loop.
+ * <p>A server opens links to other servers ({@link io.ashlar.dataplane.net.PeerConnector}) and
+ * accepts theirs ({@link io.ashlar.dataplane.net.PeerListener}); in this package, "peer" means a
+ * remote storage server. The connecting side sends requests, and the accepting side sends replies.
+ * A link is ordered and checksummed. When it breaks, messages in flight are lost, and the state
+ * machines above it end their sessions. All state of a link is confined to its event loop.
  */
 @NullMarked
 package io.ashlar.dataplane.net;

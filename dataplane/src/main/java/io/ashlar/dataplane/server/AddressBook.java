@@ -19,8 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the other servers are, as last read from the metadata group, and the connectors that dial
- * them: a server that comes back at another address is dialled there. Thread-safe.
+ * Holds the addresses of the other servers, as last read from the metadata group, and the
+ * connectors that dial them. When a server's address changes, its connectors dial the new one.
+ * Thread-safe.
  */
 final class AddressBook implements PeerDialer {
 
@@ -33,7 +34,7 @@ final class AddressBook implements PeerDialer {
         this.endpoint = endpoint;
     }
 
-    /** What the table servers says now. */
+    /** Takes a new copy of the {@code servers} table. */
     synchronized void update(List<ServerRow> servers) {
         known = List.copyOf(servers);
         for (ServerRow row : servers) {
@@ -46,7 +47,7 @@ final class AddressBook implements PeerDialer {
         }
     }
 
-    /** The table servers as it was last read. */
+    /** Returns the {@code servers} table as last read. */
     synchronized List<ServerRow> known() {
         return known;
     }
@@ -59,7 +60,7 @@ final class AddressBook implements PeerDialer {
         HostPort address = addresses.get(server);
         if (address != null) {
             dial.at(address);
-        } // else as soon as it is read
+        } // otherwise update() dials once the address is known
         return dial;
     }
 

@@ -10,17 +10,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Lets clients attach a few at a time, in the order in which they came. Thousands of takeovers at
- * once would all miss their deadlines, and leave good mirrors behind. One that takes long loses its
- * places and goes on, so volumes that cannot be served keep no others out. Thread-safe.
+ * Limits how many clients attach concurrently, in FIFO order. Thousands of simultaneous takeovers
+ * would all time out, and would drop healthy mirrors from their in-sync sets.
+ *
+ * <p>An attachment holds its permits for at most one time slice (a turn), and then continues
+ * without them. Volumes that cannot be served therefore do not block others. Thread-safe.
  */
 final class AttachQueue {
     /**
-     * Then a client goes without places: the queue must not grow while clients give up and return.
+     * After this many turns a client proceeds without free permits, so that the queue cannot grow
+     * while clients time out and reconnect.
      */
     private static final int MAX_TURNS_WAITED = 30;
 
-    /** The same if nobody was attached for so long: those ahead are stuck, and take no time. */
+    /**
+     * A client also proceeds if no attachment has succeeded for this many turns: those ahead of it
+     * are stuck and cause no load.
+     */
     private static final int MAX_TURNS_STUCK = 5;
 
     private record Waiting(long since, int permits, Consumer<Runnable> attach) {}
@@ -31,16 +37,16 @@ final class AttachQueue {
     private int taken;
     private volatile long attachedAt = System.nanoTime();
 
-    /** With so many places, each kept for a turn at most. */
+    /** Creates a queue with {@code permits} permits, each held for at most {@code turn}. */
     AttachQueue(int permits, Duration turn) {
         this.permits = permits;
         this.turn = turn;
     }
 
     /**
-     * Runs {@code attach} in its turn, and passes its result on.
+     * Runs {@code attach} when permits are free, and passes its result to {@code reply}.
      *
-     * @param weight how many places it takes
+     * @param weight the number of permits that it takes
      */
     <T> void add(int weight, Reply<T> reply, Consumer<Reply<T>> attach) {
         synchronized (this) {

@@ -4,7 +4,7 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes parts, the last one first; one that fails does not keep the others from it. */
+/** Closes components in reverse order of creation, and continues if one fails. */
 final class Closing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
@@ -16,7 +16,7 @@ final class Closing {
             AutoCloseable part = parts.pop();
             try {
                 part.close();
-            } catch (Exception e) { // the contract of AutoCloseable
+            } catch (Exception e) { // AutoCloseable declares Exception
                 LOG.warn("while closing {}", part, e);
             }
         }

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns what coordinators note into log lines and metrics. Thread-safe. */
+/** Turns coordinator events ({@link Note}) into log lines and metrics. Thread-safe. */
 final class CoordinatorMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger("io.ashlar.coordinator");
@@ -37,11 +37,11 @@ final class CoordinatorMetrics {
     }
 
     /**
-     * Blocks of a mirror that is copied to.
+     * The progress of one mirror's resync, in blocks.
      *
-     * @param stale when the resync began
-     * @param left of them
-     * @param copied by this and by interrupted resyncs before it, which need not do so again
+     * @param stale the blocks to copy when the resync began
+     * @param left the blocks still to copy
+     * @param copied the blocks copied by this resync and by earlier, interrupted ones
      */
     private record Copying(long stale, long left, long copied) {
 
@@ -53,7 +53,7 @@ final class CoordinatorMetrics {
             return new Copying(stale, leftNow, copied + blocks);
         }
 
-        /** 4 when nothing is left. */
+        /** Returns the completed quarters, from 0 to 4. */
         long quarters() {
             return stale == 0 ? 4 : 4 * (stale - left) / stale;
         }

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Decides when a server's open devices may serve. A current device serves from the start. One that
- * was rolled back serves after the tables have recorded that, and a late one after its
- * registration.
+ * Decides when a server's open devices may serve I/O. An up-to-date device serves from the start. A
+ * rolled-back device serves once the metadata group has recorded the rollback, and a device that
+ * opens late serves once it is registered.
  */
 final class DeviceAdmission {
 
@@ -24,9 +24,9 @@ final class DeviceAdmission {
     private final Devices hosted;
 
     /**
-     * Gives each open device its next generation.
+     * Advances the generation of each open device.
      *
-     * @throws io.ashlar.common.error.StorageException if the metadata group does not answer
+     * @throws io.ashlar.common.error.StorageException if the metadata group is unavailable
      */
     DeviceAdmission(OpenDevices devices, DeviceGenerations generations) {
         this.devices = devices;
@@ -37,26 +37,28 @@ final class DeviceAdmission {
         hosted = new Devices(current);
     }
 
-    /** For the server's first registration. */
+    /** Returns the devices for the server's first registration. */
     List<OfferedDevice> offered() {
         return offered;
     }
 
-    /** The devices that serve; grows as others are admitted. */
+    /** Returns the devices that serve I/O. The set grows as more are admitted. */
     Devices hosted() {
         return hosted;
     }
 
-    /** Gives the mirrors of the current devices to their shards, before those start. */
+    /**
+     * Hands the mirrors of the up-to-date devices to their shards. Call before the shards start.
+     */
     void recoverCurrent(Placements placements) {
         current.forEach(store -> recover(store, store.recovered(), placements));
     }
 
     /**
-     * Admits the other devices, as far as that is possible now.
+     * Admits as many of the other devices as is possible now.
      *
-     * @param serving told of each device that serves, now or later
-     * @return what admits the rest
+     * @param serving called for each device that starts to serve, now or later
+     * @return the object to poll to admit the remaining devices
      */
     LateDevices admitOthers(
             Registration registration, Placements placements, Consumer<LogStore> serving) {
@@ -80,7 +82,7 @@ final class DeviceAdmission {
                         ? generations.quarantine(store, devices.directory(store))
                         : store.recovered();
         recover(store, mirrors, placements);
-        hosted.add(store); // not before: a shard would take its mirrors for new
+        hosted.add(store); // must come last, or a shard would treat its mirrors as new
     }
 
     private static void recover(LogStore store, List<StoredMirror> mirrors, Placements placements) {

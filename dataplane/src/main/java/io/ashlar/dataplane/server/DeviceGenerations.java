@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares each opened device with the generation that the tables have, and gives it the next one
- * (H34). A device that was rolled back must not be used before {@link #quarantine} has returned.
- * Thread-safe.
+ * Detects rolled-back devices (protocol.md, H34). Compares the generation of each opened device
+ * with the one in the mapping tables, and then advances it. A rolled-back device must not be used
+ * until {@link #quarantine} has returned. Thread-safe.
  */
 final class DeviceGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceGenerations.class);
@@ -46,9 +46,10 @@ final class DeviceGenerations {
     }
 
     /**
-     * The devices with the generations to register. A device advances once each time it is opened.
+     * Returns the devices with the generations to register. A device's generation advances once
+     * each time it is opened.
      *
-     * @throws StorageException if the metadata group does not answer
+     * @throws StorageException if the metadata group is unavailable
      */
     synchronized List<OfferedDevice> advance(List<OfferedDevice> devices) {
         List<OfferedDevice> fresh =
@@ -91,7 +92,7 @@ final class DeviceGenerations {
             return new Opened(file, next);
         } catch (IOException e) {
             if (next.rolledBack()) {
-                return new Opened(file, next); // the next start finds the rollback again
+                return new Opened(file, next); // the next start detects it again
             }
             // A full file system must not keep the device from serving (P8).
             LOG.warn(
@@ -106,25 +107,26 @@ final class DeviceGenerations {
         return Objects.requireNonNull(opened.get(device), "a device that was never offered");
     }
 
-    /** A device was closed. Its disk may hold another image when it is opened again. */
+    /** Forgets a closed device, because its disk may hold another image when it is reopened. */
     synchronized void forget(DeviceStore device) {
         opened.remove(device.device());
     }
 
-    /** Whether an offered device is an older image of itself. */
+    /** Returns whether an offered device was restored from an older image. */
     synchronized boolean rolledBack(DeviceStore device) {
         return of(device.device()).stored().rolledBack();
     }
 
     /**
-     * Makes all mirrors of a registered, rolled-back device untrusted. After a crash or a failure
-     * it begins again, because the device's file is changed last.
+     * Marks all mirrors of a registered, rolled-back device as untrusted. The generation file is
+     * updated last, so the procedure is repeated after a crash or failure.
      *
-     * @return the mirrors as they are now
+     * @return the mirrors in their new state
      * @throws StorageException if the device or the metadata group fails
      */
     synchronized List<StoredMirror> quarantine(DeviceStore device, Path directory) {
-        // 1. No takeover trusts the mirrors. 2. Nor do coordinators that serve already.
+        // 1. Report the mirrors, so that no takeover trusts them. 2. Mark them suspect on disk, so
+        // that running coordinators do not trust them either.
         reports.all(device.device());
         List<StoredMirror> suspects =
                 device.recovered().stream().map(StoredMirror::asSuspect).toList();

@@ -13,20 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks a device now and then how it is, without waiting for it: its disk may hang. Says once when
- * it is full, and once when it no longer is.
+ * Polls a device's usage without blocking, because its disk may hang. Logs once when the device
+ * becomes full, and once when it has free space again.
  */
 final class DeviceMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceMonitor.class);
 
-    /** With less, hardly any write finds space. */
+    /** A device with less free space counts as full: almost every write fails. */
     private static final long FULL_BYTES = 1L << 20;
 
-    /** A full device is one until it has this part of its capacity free. */
+    /** Hysteresis: a full device counts as full until another 1/64 of its capacity is free. */
     private static final int FREE_AGAIN_DIVISOR = 64;
 
-    /** A busy device answers later than at once. */
+    /** A shorter delay is normal for a busy device, and is not reported. */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final LogStore store;
@@ -43,12 +43,12 @@ final class DeviceMonitor {
         this.scrub = scrub;
     }
 
-    /** Where the device is. */
+    /** Returns the device's directory. */
     String name() {
         return directory.toString();
     }
 
-    /** Called again and again, by one thread. */
+    /** Requests the usage unless a request is pending. Called periodically by one thread. */
     void poll() {
         if (answered) {
             answered = false;
@@ -73,7 +73,7 @@ final class DeviceMonitor {
         }
     }
 
-    /** How full the device is; empty until it has answered once. From any thread. */
+    /** Returns the used and free space, or empty until the first poll is answered. Thread-safe. */
     Optional<ServerReport.DeviceSpace> space() {
         return Optional.ofNullable(last)
                 .map(use ->
@@ -81,7 +81,7 @@ final class DeviceMonitor {
                                 store.device(), use.liveBytes(), store.roomBytes()));
     }
 
-    /** From any thread. */
+    /** Returns the device's metrics. Thread-safe. */
     DeviceReading reading() {
         DeviceUse use = Optional.ofNullable(last).orElseGet(this::unknown);
         long silent = answered ? 0 : System.nanoTime() - asked;

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.server;
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.common.metrics.Meaning;
 
-/** What a server shows of one of its devices; everything is counted since it was opened. */
+/** The metrics of one device. Counters start at zero when the device is opened. */
 record DeviceReading(
         @Meaning("Capacity of the device in bytes, set when it was formatted.") long capacityBytes,
         @Meaning("Bytes of live data that mirrors store on the device.") long liveBytes,

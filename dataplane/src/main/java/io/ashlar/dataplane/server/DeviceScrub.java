@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads all that a device holds, a little in each step, mirror by mirror and page by page (P10), as
- * its disk holds it. A block that does not match its checksum is brought to the volume's
- * coordinator, again and again until it reads well or is no more. One thread.
+ * Scrubs one device: reads all its data from disk, mirror by mirror and page by page, at a limited
+ * rate (protocol.md, P10). A block that fails its checksum is reported to the volume's coordinator
+ * repeatedly, until it is repaired or deleted. Runs on one thread.
  */
 final class DeviceScrub {
 
-    /** Between two steps. */
+    /** The interval between two steps. */
     static final Duration STEP = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceScrub.class);
@@ -37,7 +37,7 @@ final class DeviceScrub {
 
     private static final long PAGE_BYTES = (long) Blocks.PER_PAGE << Blocks.SHIFT;
 
-    /** Finding a page without bytes costs something too. */
+    /** The bytes charged to the rate limit for a page that holds no data. */
     private static final long HOLE_COST = 1 << 10;
 
     private final LogStore store;
@@ -53,7 +53,7 @@ final class DeviceScrub {
 
     private record PageRef(MirrorId mirror, VolumeId volume, int page) {}
 
-    /** What came of looking at a page. */
+    /** The result of verifying one page. */
     private record Verdict(long bytes, int bad) {
 
         long cost() {
@@ -77,7 +77,7 @@ final class DeviceScrub {
         metrics.lastRound(progress.ended());
     }
 
-    /** Reads as much as one step may. */
+    /** Verifies pages until this step's byte budget is used up. */
     void step() {
         if (store.failure().isPresent()) {
             return;
@@ -92,7 +92,7 @@ final class DeviceScrub {
         }
         Optional<List<StoredMirror>> answered = mirrors();
         if (answered.isEmpty()) {
-            return; // its disk hangs: that is no end of a round
+            return; // the disk hangs, which must not count as the end of a round
         }
         List<StoredMirror> mirrors = answered.get();
         while (left > 0) {
@@ -109,14 +109,15 @@ final class DeviceScrub {
         }
     }
 
-    /** False if the steps that a resting chore leaves out would do nothing. */
+    /** Returns whether a step may have work within {@link PeriodicTasks#IDLE_INTERVAL}. */
     boolean hasWork() {
         return !knownBad.isEmpty() || !pausedFor(PeriodicTasks.IDLE_INTERVAL);
     }
 
     private boolean pausedFor(Duration more) {
         long since = System.currentTimeMillis() - progress.ended();
-        return since >= 0 && since + more.toMillis() < pauseMillis; // clocks are set back
+        return since >= 0
+                && since + more.toMillis() < pauseMillis; // negative: the clock was set back
     }
 
     private Optional<List<StoredMirror>> mirrors() {
@@ -126,7 +127,7 @@ final class DeviceScrub {
                 .join();
     }
 
-    /** Looks at the next page; returns its cost and moves on. */
+    /** Verifies the next page, advances the position, and returns the cost in bytes. */
     private long page(StoredMirror mirror) {
         long id = mirror.id().value();
         int page = id == progress.mirror() ? progress.page() : 0;
@@ -153,7 +154,7 @@ final class DeviceScrub {
         return verdict.cost();
     }
 
-    /** Reads a page and tells of what is bad in it. */
+    /** Reads a page and reports its bad blocks. */
     private Verdict verify(PageRef ref) {
         return switch (ask(ref.mirror, new StoreRequest.Verify(ref.page))) {
             case StoreAnswer.Verified(long bytes) -> verdict(bytes, 0);
@@ -161,7 +162,7 @@ final class DeviceScrub {
                 reports.bad(ref.mirror, ref.volume, found);
                 yield verdict(PAGE_BYTES, found.bad().length);
             }
-            default -> verdict(0, 0); // dropped, or the device failed
+            default -> verdict(0, 0); // the mirror was dropped, or the device failed
         };
     }
 
@@ -187,7 +188,10 @@ final class DeviceScrub {
         return answer.join();
     }
 
-    /** Brings up again what is still bad and forgets the rest, in turn; returns what it cost. */
+    /**
+     * Rechecks known bad pages in round-robin order, reporting those that are still bad and
+     * forgetting the others. Returns the cost in bytes.
+     */
     private long checkKnown(long budget) {
         long cost = 0;
         for (PageRef ref : List.copyOf(knownBad)) {

@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/** Lets a running server know that a second process with its name was refused, for its log. */
+/**
+ * Notifies a running server that a second process with its name was refused, so that the conflict
+ * appears in its log as well.
+ */
 final class DuplicateWarning implements LinkHandler<ToPeer, FromPeer> {
     private static final long TIMEOUT_SECONDS = 2;
 
@@ -22,9 +25,9 @@ final class DuplicateWarning implements LinkHandler<ToPeer, FromPeer> {
     private DuplicateWarning() {}
 
     /**
-     * Says hello to the registered process under its own name, which {@link IncomingLinks} logs.
+     * Connects to the registered process under its own name, which {@link IncomingLinks} logs.
      *
-     * @param connect opens a link, and returns what closes it
+     * @param connect opens a link, and returns an action that closes it
      */
     static void send(
             MetadataClient client,

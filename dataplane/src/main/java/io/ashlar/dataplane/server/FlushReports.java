@@ -15,15 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the metadata group how far the extents coordinated here are flushed. No client waits for it
- * (P9). Only the newest position of each extent is kept, and one request is in flight at a time.
- * Thread-safe; {@link #send} runs on one thread.
+ * Reports to the metadata group how far the extents that this server coordinates are flushed. No
+ * client waits for a report (protocol.md, P9). Only the newest position of each extent is kept, and
+ * one request is in flight at a time. Thread-safe; {@link #send} runs on one thread.
  */
 final class FlushReports {
-    /** Between two reports. The first flush after a longer pause is reported at once. */
+    /**
+     * The minimum time between two reports. The first flush after a longer pause is reported
+     * immediately.
+     */
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** A leader of an earlier version refuses reports. */
+    /** The backoff after a refusal. A leader that runs an earlier version refuses reports. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(FlushReports.class);
@@ -38,6 +41,8 @@ final class FlushReports {
     private long notBefore;
 
     /**
+     * Creates an empty queue.
+     *
      * @param clock monotonic, in nanoseconds
      */
     FlushReports(MetadataClient client, LongSupplier clock) {
@@ -88,7 +93,9 @@ final class FlushReports {
         }
     }
 
-    /** How long until {@link #send} has work; {@code onFlush} is run if it has some sooner. */
+    /**
+     * Returns the time until {@link #send} has work. Runs {@code onFlush} if work arrives sooner.
+     */
     synchronized Duration pause(Runnable onFlush) {
         wake = onFlush;
         return pending.isEmpty()

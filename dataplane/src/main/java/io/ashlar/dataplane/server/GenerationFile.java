@@ -33,7 +33,10 @@ final class GenerationFile {
         this.device = device;
     }
 
-    /** Empty if the file is damaged: that is no sign of a rollback, as a missing file may be. */
+    /**
+     * Reads the generation, or returns empty if the file is damaged. A missing file may indicate a
+     * rollback; a damaged one does not.
+     */
     Optional<StoredGeneration> read() {
         try {
             Matcher line =
@@ -60,7 +63,7 @@ final class GenerationFile {
                 Long.parseUnsignedLong(line.group(group + 1), 16));
     }
 
-    /** Durable when this returns. */
+    /** Replaces the file. The new content is durable when this returns. */
     void write(StoredGeneration stored) throws IOException {
         DurableFile.replace(
                 file,

@@ -13,7 +13,10 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands what other servers ask to the shards of the mirrors and volumes that they ask for. */
+/**
+ * Routes requests from other servers to the shard that owns the mirror or volume. Runs on each
+ * link's event loop.
+ */
 final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
 
     private static final Logger LOG = LoggerFactory.getLogger(IncomingLinks.class);

@@ -19,19 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server remembers of its devices, in the file {@code devices.properties} of its directory:
- * which one was where, and where the file system began that it was on. So it can tell a disk that
- * is not mounted from one that was emptied: below the mount point lies another file system, and
- * what is written there fills it and is hidden as soon as the disk is back.
+ * Remembers which device was in each directory, and under which mount point, in the file {@code
+ * devices.properties} of the server's directory. This distinguishes an unmounted disk from an
+ * emptied one. Formatting the directory of an unmounted disk would fill the underlying file system,
+ * and the data would be hidden once the disk is mounted.
  *
- * <p>In a container the directory is a mount point either way. So it is remembered, too, which
- * devices were not on the file system of the server's own directory.
+ * <p>In a container the directory is a mount point either way. The file therefore also records
+ * which devices were on a different file system than the server's own directory.
  */
 final class KnownDevices {
 
     private static final String FILE = "devices.properties";
 
-    /** Before a directory; no directory begins so. */
+    /** The key prefix for devices on a separate file system. No absolute path starts with it. */
     private static final String SEPARATE = "apart:";
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownDevices.class);
@@ -41,7 +41,7 @@ final class KnownDevices {
 
     private record Known(DeviceId device, Path mount) {}
 
-    /** Of the server with this directory. */
+    /** Loads the file from the server's directory. */
     KnownDevices(Path server) {
         this.file = server.resolve(FILE);
         try (Reader in = TextFile.open(file)) {
@@ -57,8 +57,8 @@ final class KnownDevices {
     }
 
     /**
-     * Why a directory must not be used now: its device is missing, and what is there instead lies
-     * on another file system. Changes nothing.
+     * Returns why a directory must not be used now, if its device is missing and the directory is
+     * now on another file system. Changes nothing.
      */
     Optional<String> missing(Path directory) throws IOException {
         Optional<Known> was = of(directory);
@@ -67,7 +67,7 @@ final class KnownDevices {
         }
         Path mount = mountPoint(directory);
         boolean lostItsDisk = known.containsKey(SEPARATE + directory) && !isSeparate(mount);
-        // A device that is there is used, whichever it is: only an empty folder is taken for a gap.
+        // Any formatted device is used. Only a directory without one can mean a missing mount.
         if ((mount.equals(was.get().mount) && !lostItsDisk)
                 || DeviceFormat.identity(directory).isPresent()) {
             return Optional.empty();
@@ -99,7 +99,7 @@ final class KnownDevices {
         }
     }
 
-    /** A device is open, and this is where. */
+    /** Records the directory and mount point of a device that was opened. */
     void opened(Path directory, DeviceId device) {
         try {
             Path mount = mountPoint(directory);
@@ -115,12 +115,12 @@ final class KnownDevices {
                 DurableFile.replace(file, text.toString());
             }
         } catch (IOException e) {
-            // It serves all the same, and only a missing mount would go unnoticed.
+            // The device still serves. The only risk is that a missing mount goes unnoticed later.
             LOG.warn("{} cannot be written: {}", file, Reason.of(e));
         }
     }
 
-    /** Where the file system begins on which a path is, or would be made. */
+    /** Returns the mount point of the file system on which a path is, or would be created. */
     static Path mountPoint(Path path) throws IOException {
         Path at = path.toAbsolutePath();
         while (!Files.exists(at)) {
@@ -133,7 +133,7 @@ final class KnownDevices {
         return at;
     }
 
-    /** The root is its own. */
+    /** Treats the root as its own parent. */
     private static Path parent(Path path) {
         Path parent = path.getParent();
         return parent == null ? path : parent;

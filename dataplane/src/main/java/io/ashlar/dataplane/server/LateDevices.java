@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes in devices that a server cannot use at its start: those whose disks are mounted late, and
- * those that were rolled back. A device is registered first: the mirrors on a disk that belongs to
- * another server would otherwise be dropped here, because the tables place them there. Runs on one
- * thread at a time.
+ * Admits devices that a server cannot use at start-up: those whose disks are mounted late, and
+ * those that were rolled back. A device is registered before it is used. Otherwise this server
+ * would drop the mirrors on a disk that belongs to another server, because the mapping tables do
+ * not place them here. Runs on one thread at a time.
  */
 final class LateDevices {
 
@@ -27,16 +27,16 @@ final class LateDevices {
     private final List<LogStore> unregistered = new ArrayList<>();
     private final List<LogStore> registered = new ArrayList<>();
 
-    /** Whether the tables list a device as online that was closed. */
+    /** Whether the mapping tables still list a closed device as online. */
     private boolean withdrawalDue;
 
     /**
-     * Of a server.
+     * Creates an instance with no pending devices.
      *
-     * @param offer registers the server's devices, and all others as failed; throws if it is
+     * @param offer registers the given devices, and all others of the server as failed; throws if
      *     refused
      * @param take starts using a registered device; throws if it cannot be used
-     * @param dropped told of a device that was closed again
+     * @param dropped called for a device that was closed again
      */
     LateDevices(
             OpenDevices devices,
@@ -49,10 +49,7 @@ final class LateDevices {
         this.dropped = dropped;
     }
 
-    /**
-     * Takes in devices that are open and registered. What fails now is tried again by {@link
-     * #poll}.
-     */
+    /** Admits devices that are open and registered. {@link #poll} retries any that fail. */
     void admit(List<LogStore> open) {
         registered.addAll(open);
         try {
@@ -62,7 +59,7 @@ final class LateDevices {
         }
     }
 
-    /** Whether {@link #poll} has work. */
+    /** Returns whether {@link #poll} has work. */
     boolean awaitsAny() {
         return !unregistered.isEmpty()
                 || !registered.isEmpty()
@@ -71,7 +68,7 @@ final class LateDevices {
     }
 
     /**
-     * Opens, registers and takes what it can; to be called periodically.
+     * Opens, registers and admits the devices that have become available. Call periodically.
      *
      * @throws StorageException {@code UNAVAILABLE} if the metadata group does not answer
      */
@@ -79,7 +76,7 @@ final class LateDevices {
         unregistered.addAll(devices.openLate(System.nanoTime()));
         while (!unregistered.isEmpty()) {
             LogStore store = unregistered.getFirst();
-            // One at a time, so that a refusal concerns this one.
+            // Register one at a time, so that a refusal identifies the device.
             List<LogStore> others = unregistered.subList(1, unregistered.size());
             if (attempt(store, () -> offer.accept(devices.offeredBut(others)))) {
                 registered.add(store);

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Asks all event loops the same. One that hangs holds up neither who asks, nor gets more questions.
- * One thread.
+ * Sends the same query to all event loops, with a timeout. A hung loop neither blocks the caller
+ * nor accumulates queries. Used by one thread.
  */
 final class LoopPoller<T> {
     private final Supplier<List<CompletableFuture<T>>> ask;
@@ -23,7 +23,10 @@ final class LoopPoller<T> {
         this.timeout = timeout;
     }
 
-    /** The answers of all; empty if one is late: the next call waits for it again. */
+    /**
+     * Returns the answers of all loops, or empty on a timeout. The next call then waits for the
+     * same answers.
+     */
     Optional<List<T>> read() {
         List<CompletableFuture<T>> asked = pending.isEmpty() ? ask.get() : pending;
         pending = List.of();

@@ -23,15 +23,19 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The chores of a storage server. */
+/**
+ * The periodic maintenance of a storage server: reports failed devices, refreshes addresses, takes
+ * over volumes that need a coordinator, and frees deleted mirrors and snapshots. {@link
+ * PeriodicTasks} runs each job on its own thread.
+ */
 final class Maintenance {
 
     private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
 
-    /** How often at least, whether mirrors or snapshots have gone or not. */
+    /** The interval of the full mirror listing, which runs even if nothing was deleted. */
     private static final Duration LIST_PLACED = Duration.ofMinutes(1);
 
-    /** So much longer for each mirror listed: the cost of lists does not grow with their length. */
+    /** Added to that interval for each listed mirror, to bound the load on the metadata leader. */
     private static final Duration PER_MIRROR = Duration.ofMillis(20);
 
     private final Notices notices;
@@ -68,13 +72,11 @@ final class Maintenance {
         this.devices = devices;
     }
 
-    /**
-     * Says of a device that failed that it has, so that it is shown and nothing is placed on it.
-     */
+    /** Reports failed devices to the metadata group, which then places no mirrors on them. */
     void reportFailedDevices() {
         for (LogStore store : devices) {
             if (store.failure().isPresent()) {
-                // Again and again: each registration of the server says that its devices are well.
+                // Report every time: each registration marks the server's devices as healthy.
                 Answer answer = client.submit(new Command.ReportDevice(self, store.device(), true));
                 if (answer instanceof Answer.Done && reported.add(store.device())) {
                     LOG.error(
@@ -85,12 +87,12 @@ final class Maintenance {
         }
     }
 
-    /** Learns where the other servers are. */
+    /** Refreshes the addresses of the other servers if they may have changed. */
     void readAddresses() {
         servers.ifChanged(this::listServers);
     }
 
-    /** Whether {@link #readAddresses} would ask; on its thread. */
+    /** Returns whether {@link #readAddresses} would send a query. Call on the same thread. */
     boolean lacksAddresses() {
         return servers.changed();
     }
@@ -103,7 +105,7 @@ final class Maintenance {
         return false;
     }
 
-    /** Takes over volumes that nobody coordinates, so that their mirrors come back. */
+    /** Takes over volumes that have no coordinator but need one to resync or move mirrors. */
     void takeOverUncoordinated() {
         if (notices.work()
                 && client.ask(new Query.ListNeglected(self)) instanceof Answer.Volumes found) {
@@ -116,7 +118,10 @@ final class Maintenance {
         }
     }
 
-    /** Tells coordinators of what was planned, or decided by an operator, since they began. */
+    /**
+     * Passes changes in the mapping tables, such as planned moves and operator overrides, to the
+     * running coordinators.
+     */
     void followPlans() {
         Set<VolumeId> unsettled = new LinkedHashSet<>();
         for (Shard shard : shards) {
@@ -135,12 +140,12 @@ final class Maintenance {
     }
 
     /**
-     * Drops the snapshots that are no more, and the mirrors of volumes that are no more, and those
-     * that were made anew elsewhere: what the tables have placed here before and place no longer.
-     * What is newer than the tables is left alone: they may be an old copy.
+     * Frees deleted snapshots, and mirrors that the mapping tables no longer place here because
+     * their volume was deleted or they were rebuilt elsewhere. Ids newer than the tables are kept,
+     * because the tables may have been restored from an old copy.
      */
     void dropUnplaced() {
-        // One that was taken or copied while it ended is found by the next list.
+        // The full listing also finds snapshots that were taken or copied during their deletion.
         int open = devices.size();
         if (System.nanoTime() - nextList >= 0 || open > devicesListed) {
             follow(new Query.ListMirrors(self))

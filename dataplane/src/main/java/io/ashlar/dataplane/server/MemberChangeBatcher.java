@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends in-sync set changes of many extents as one command: whatever has gathered while the last
- * one was under way. The loss of a server with ten thousand mirrors is a handful of log entries.
+ * Batches in-sync set changes: all that arrive while one command is in flight are sent as the next,
+ * up to 1000. Losing a server with ten thousand mirrors thus costs about ten Raft log entries.
+ * Thread-safe; sends on its own virtual thread.
  */
 final class MemberChangeBatcher implements AutoCloseable {
 
@@ -43,7 +44,10 @@ final class MemberChangeBatcher implements AutoCloseable {
         this.sender = Thread.ofVirtual().name("proposals").start(this::send);
     }
 
-    /** Ignores a change that is equal to an unanswered one: it is from the same coordinator. */
+    /**
+     * Queues a change. Ignores a duplicate of an unanswered one, which can only come from the same
+     * coordinator.
+     */
     void add(
             Command.MemberChange change,
             BiConsumer<Command.MemberChange, Answer.MemberResult> answer) {
@@ -62,19 +66,19 @@ final class MemberChangeBatcher implements AutoCloseable {
                 deliverAll(batch);
             }
         } catch (InterruptedException e) {
-            // closed: whoever proposed steps down or is gone
+            // Closed: the coordinators that proposed changes are stepping down or gone.
             Thread.currentThread().interrupt();
         }
     }
 
-    /** Without this thread no mirror would leave or join any more. */
+    /** Survives any failure, because without this thread no in-sync set could change. */
     private void deliverAll(List<Proposal> batch) {
         try {
             deliver(batch);
             backoff.reset();
         } catch (RuntimeException | OutOfMemoryError e) {
             LOG.error("proposing in-sync set changes failed and will be retried", e);
-            queue.addAll(batch); // a repetition has one effect
+            queue.addAll(batch); // the changes are idempotent
             LockSupport.parkNanos(backoff.next().toNanos());
         }
     }

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the shards' requests to the metadata group on virtual threads. Equal commands, and reads of
- * one volume, have one request in flight; retries back off.
+ * Sends the shards' requests to the metadata group on virtual threads, and retries them with
+ * backoff. Equal commands share one request in flight, and so do reads of the same volume.
  */
 final class MetadataControl implements ControlPlane, AutoCloseable {
 
@@ -95,7 +95,7 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
         flushes.add(flush);
     }
 
-    /** Its owner has them sent. */
+    /** Returns the queue of flush reports, which a periodic task must send. */
     FlushReports flushes() {
         return flushes;
     }
@@ -109,7 +109,8 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);
         while (true) {
             Answer answer = once(new Command.AcquireLease(volume, self, false));
-            // A lease may yet be granted after no answer: nobody else could have it then.
+            // The lease may be granted despite a timeout, which would block other servers. So retry
+            // until the outcome is known.
             boolean unknown =
                     answer instanceof Answer.Rejected rejected
                             && rejected.code() == ErrorCode.UNAVAILABLE;
@@ -164,12 +165,12 @@ final class MetadataControl implements ControlPlane, AutoCloseable {
                 outage.set(false);
                 return answer;
             } catch (StorageException e) {
-                // A server that stops closes its client: that is no outage.
+                // A server that shuts down closes its client, which is not an outage.
                 if (closed.getCount() > 0 && !outage.getAndSet(true)) {
                     LOG.warn("{}", e.getMessage());
                 }
             } catch (RuntimeException | OutOfMemoryError e) {
-                // Who waits for this answer does nothing else until it has come.
+                // Keep retrying: the caller cannot make progress without an answer.
                 LOG.error("a request to the metadata group failed unexpectedly", e);
             }
             if (pauseOrClosed(backoff)) {

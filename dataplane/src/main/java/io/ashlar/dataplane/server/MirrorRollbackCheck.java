@@ -18,15 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this server's mirrors with the flushed positions in the tables, so that a rolled-back
- * mirror of an idle volume is found and resynced before it is needed (H33). Runs on one thread:
- * after the start, and whenever a server's session has begun or ended, as this server's does when
- * its machine is restored with its memory.
+ * Compares this server's mirrors with the flushed positions in the mapping tables, so that a
+ * rolled-back mirror of an idle volume is found and resynced before it is needed (protocol.md,
+ * H33).
+ *
+ * <p>Runs on one thread, after start-up and whenever any server's session begins or ends. That
+ * includes this server's session, when its machine is restored from a snapshot with memory.
  */
 final class MirrorRollbackCheck {
     static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** More time between checks for each mirror, which bounds the load on the metadata leader. */
+    /** Extra delay between checks for each mirror, which bounds the load on the metadata leader. */
     private static final Duration PER_MIRROR = Duration.ofMillis(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(MirrorRollbackCheck.class);
@@ -54,7 +56,7 @@ final class MirrorRollbackCheck {
         this.servers = notices.topic(Notice::servers);
     }
 
-    /** Whether a check is due now, or after its interval. None is before the first notice. */
+    /** Returns whether a check is pending. None is until a heartbeat has brought a notice. */
     boolean due() {
         return servers.known() && (servers.changed() || !unchecked().isEmpty());
     }
@@ -93,7 +95,10 @@ final class MirrorRollbackCheck {
         return walk.listed();
     }
 
-    /** The list was read first, and a member never falls behind a position that it has reached. */
+    /**
+     * Selects the mirrors that are behind their recorded position. There are no false positives:
+     * the list was read first, and a healthy in-sync mirror never moves backwards.
+     */
     private List<InSyncMirror> rolledBack(List<InSyncMirror> members) {
         List<InSyncMirror> found = new ArrayList<>();
         members.stream()

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Spares a server the questions whose answers have not changed, by what the metadata group says
- * with each heartbeat. Without a notice, as from a group of an earlier version, every question is
- * asked. Thread-safe.
+ * Avoids metadata queries whose answers have not changed. Each heartbeat reply carries a {@link
+ * Notice} with change counters, and a query is repeated only when its counter has moved. Without a
+ * notice, as with a group that runs an earlier version, every query is sent. Thread-safe.
  */
 final class Notices {
     private volatile Optional<Notice> last = Optional.empty();
@@ -20,12 +20,12 @@ final class Notices {
 
     private record Watcher(Function<Notice, Object> part, Runnable wake) {}
 
-    /** Calls {@code wake} whenever a part of the notices has changed. */
+    /** Calls {@code wake} whenever the given part of the notice changes. */
     void onChange(Function<Notice, Object> part, Runnable wake) {
         watchers.add(new Watcher(part, wake));
     }
 
-    /** Takes note; for one thread. */
+    /** Records the notice of a heartbeat reply. Called by one thread. */
     void heard(Optional<Notice> notice) {
         Optional<Notice> before = last;
         last = notice;
@@ -36,17 +36,17 @@ final class Notices {
         }
     }
 
-    /** Whether there may be volumes to look after. */
+    /** Returns whether some volume may need maintenance by this server. */
     boolean work() {
         return last.map(Notice::work).orElse(true);
     }
 
-    /** Follows one number of the notices. */
+    /** Returns a tracker for one change counter. */
     Topic topic(ToLongFunction<Notice> number) {
         return new Topic(number);
     }
 
-    /** For one thread. */
+    /** Tracks one change counter. Used by one thread. */
     final class Topic {
         private final ToLongFunction<Notice> number;
         private Optional<Long> answeredAt = Optional.empty();
@@ -56,23 +56,24 @@ final class Notices {
         }
 
         /**
-         * Asks unless the last answer still holds.
+         * Runs the query unless its last answer is still current.
          *
-         * @param query says whether it was answered
+         * @param query returns whether it was answered
          */
         void ifChanged(BooleanSupplier query) {
-            Optional<Long> now = last.map(number::applyAsLong); // before: the answer is no older
+            Optional<Long> now =
+                    last.map(number::applyAsLong); // read first: the answer is at least as new
             if (differs(now) && query.getAsBoolean()) {
                 answeredAt = now;
             }
         }
 
-        /** Whether the last heartbeat brought a notice. */
+        /** Returns whether the last heartbeat reply had a notice. */
         boolean known() {
             return last.isPresent();
         }
 
-        /** Whether the last answer may not hold. */
+        /** Returns whether the last answer may be outdated. */
         boolean changed() {
             return differs(last.map(number::applyAsLong));
         }

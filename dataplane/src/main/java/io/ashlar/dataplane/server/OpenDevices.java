@@ -33,14 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The devices that a server was told to use, opened: all of them, or none. Those whose disks are
- * not mounted follow when they are. What it has opened may be asked for on any thread.
+ * Opens and owns the devices that a server is configured with. Devices whose disks are not mounted
+ * yet are opened later. The open devices may be queried from any thread.
  */
 final class OpenDevices implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenDevices.class);
 
-    /** Replaying a log after a power cut takes seconds. */
+    /** Generous, because replaying a log after a power failure takes seconds. */
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterId cluster;
@@ -51,15 +51,15 @@ final class OpenDevices implements AutoCloseable {
     private final Map<DeviceId, Path> directories = new ConcurrentHashMap<>();
     private final List<Missing> missing = new ArrayList<>();
 
-    /** How to open each open device again. */
+    /** The configuration and backoff of each open device, for reopening it. */
     private final Map<DeviceId, Missing> sources = new HashMap<>();
 
     /**
-     * Opens every device; formats one whose directory is empty. One whose disk fails, or that is
-     * damaged beyond use, is left out if there are others: the metadata group then shows it as
-     * failed, and its mirrors are made anew elsewhere. One that is missing is left out for now.
+     * Opens every device, and formats those whose directories are empty. A device whose disk fails
+     * or that is corrupt is skipped if there are others; the metadata group then shows it as
+     * failed, and its mirrors are rebuilt elsewhere. A missing device is skipped until it appears.
      *
-     * @throws StorageException as {@link LogStore#open} says
+     * @throws StorageException as described for {@link LogStore#open}
      */
     OpenDevices(
             List<ServerConfig.OneDevice> devices,
@@ -69,7 +69,7 @@ final class OpenDevices implements AutoCloseable {
         this(devices, cluster, options, known, OPEN_TIMEOUT);
     }
 
-    /** The same with another time after which a device that does not open is late. */
+    /** Takes the time after which start-up continues without a device that has not opened. */
     OpenDevices(
             List<ServerConfig.OneDevice> devices,
             ClusterId cluster,
@@ -84,7 +84,7 @@ final class OpenDevices implements AutoCloseable {
             for (ServerConfig.OneDevice device : devices) {
                 startOpening(device, devices.size() == 1).ifPresent(openings::add);
             }
-            // One that hangs must not keep the others from their volumes.
+            // A hung device must not keep the others from serving their volumes.
             long deadline = System.nanoTime() + openTimeout.toNanos();
             for (Opening opening : openings) {
                 if (devices.size() > 1 && !opening.finishesBy(deadline)) {
@@ -135,7 +135,7 @@ final class OpenDevices implements AutoCloseable {
         LOG.error("continuing without a device: {}", why.getMessage());
     }
 
-    /** A device that is being opened, on a thread of its own: its disk may hang. */
+    /** A device that is being opened on its own thread, because its disk may hang. */
     private final class Opening {
 
         private final ServerConfig.OneDevice device;
@@ -167,18 +167,18 @@ final class OpenDevices implements AutoCloseable {
             }
         }
 
-        /** Nobody takes it any more, whenever it opens. */
+        /** Closes the device as soon as it has opened. */
         void abandon() {
             var _ = store.thenAccept(LogStore::close);
         }
     }
 
-    /** Whether the device is at fault, and not whoever named it. */
+    /** Returns whether the device is at fault, as opposed to the configuration. */
     private static boolean lost(StorageException e) {
         return e.code() == ErrorCode.IO || e.code() == ErrorCode.CORRUPT;
     }
 
-    /** One that is not there, and when to try it again once it is; perhaps it is being opened. */
+    /** A device that is not open, with its retry backoff and any attempt in progress. */
     private record Missing(
             ServerConfig.OneDevice device, Backoff retries, Optional<Opening> opening) {}
 
@@ -216,8 +216,8 @@ final class OpenDevices implements AutoCloseable {
     }
 
     /**
-     * Opens the missing devices whose disks were mounted since, or that an operator gave up, and
-     * returns them. One that cannot be opened is tried again, less and less often.
+     * Opens and returns the missing devices whose disks have been mounted, or that an operator has
+     * replaced. A device that fails to open is retried with backoff.
      *
      * @param now in nanoseconds of any monotonic clock
      */
@@ -245,7 +245,7 @@ final class OpenDevices implements AutoCloseable {
         return found;
     }
 
-    /** Whether a device is missing. */
+    /** Returns whether any device is missing. */
     synchronized boolean lacksAny() {
         return !missing.isEmpty();
     }
@@ -269,7 +269,7 @@ final class OpenDevices implements AutoCloseable {
                 });
     }
 
-    /** Where a device is. */
+    /** Returns the directory of an open device. */
     Path directory(DeviceStore store) {
         return Optional.ofNullable(directories.get(store.device())).orElseThrow();
     }
@@ -287,7 +287,7 @@ final class OpenDevices implements AutoCloseable {
         }
     }
 
-    /** Those that are open; grows as missing ones are found. */
+    /** Returns a live view of the open devices. */
     List<LogStore> stores() {
         return stores;
     }
@@ -296,7 +296,7 @@ final class OpenDevices implements AutoCloseable {
         return List.copyOf(offered);
     }
 
-    /** The same without some of them. */
+    /** Returns the devices to register, except {@code others}. */
     List<OfferedDevice> offeredBut(Collection<LogStore> others) {
         Set<DeviceId> without = others.stream().map(LogStore::device).collect(Collectors.toSet());
         return offered.stream().filter(device -> !without.contains(device.id())).toList();
@@ -306,7 +306,7 @@ final class OpenDevices implements AutoCloseable {
     public synchronized void close() {
         missing.forEach(one -> one.opening.ifPresent(Opening::abandon));
         missing.clear();
-        // Each by itself: one that hangs must not keep the others from ending in order.
+        // Close in parallel: a hung device must not keep the others from a clean shutdown.
         List<Thread> closing =
                 stores.stream().map(store -> Thread.ofPlatform().start(store::close)).toList();
         for (Thread one : closing) {

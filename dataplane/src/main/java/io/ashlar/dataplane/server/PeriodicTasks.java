@@ -19,34 +19,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a server does again and again, each chore on a thread of its own. On a virtual one a
- * heartbeat would queue behind the questions of a thousand clients.
+ * Runs a server's periodic tasks, and retries those that fail. Each task has its own platform
+ * thread: on a virtual thread, the heartbeat could queue behind the metadata queries of a thousand
+ * clients.
  */
 final class PeriodicTasks implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicTasks.class);
 
-    /** Of a chore that is not needed. */
+    /** The interval of a task that has no work. */
     static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 
     private volatile boolean closed;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
-    /** What the metadata group did not answer when it was done last. */
+    /** The tasks whose last run failed because the metadata group was unavailable. */
     private final Set<String> waiting = new HashSet<>();
 
     /**
-     * Does {@code task} now and then every {@code period} until closed.
+     * Runs {@code task} now, and then with a delay of {@code period} until closed.
      *
-     * @return has it done again at once
+     * @return a trigger that runs the task immediately
      */
     Runnable every(Duration period, String name, Runnable task) {
         return start(backoff(period), _ -> period, name, task);
     }
 
     /**
-     * The same, but only once a minute while it is not {@code needed}. That is asked after each
-     * time, on the chore's thread: whatever else makes it needed has it done at once.
+     * Like {@link #every}, but runs only once a minute while {@code needed} is false. The task's
+     * thread evaluates {@code needed} after each run, so any other code that creates work must call
+     * the returned trigger.
      */
     Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable task) {
         return start(
@@ -54,11 +56,11 @@ final class PeriodicTasks implements AutoCloseable {
     }
 
     /**
-     * Does {@code task} now and then again and again until closed.
+     * Runs {@code task} now, and then repeatedly with a computed delay until closed.
      *
-     * @param retry the longest pause after a failure; it does not grow
-     * @param nextDelay tells any other pause; it is given what ends that early
-     * @return has it done again at once
+     * @param retry the longest delay after a failure; it does not grow
+     * @param nextDelay computes the delay after a success; its argument is the task's trigger
+     * @return a trigger that runs the task immediately
      */
     Runnable withDelay(
             Duration retry, Function<Runnable, Duration> nextDelay, String name, Runnable task) {
@@ -91,7 +93,7 @@ final class PeriodicTasks implements AutoCloseable {
         return wake;
     }
 
-    /** Returns the pause; empty if it failed. */
+    /** Returns the delay until the next run, or empty if the task failed. */
     private Optional<Duration> runOnce(String name, Runnable task, Supplier<Duration> pause) {
         try {
             task.run();
@@ -104,13 +106,13 @@ final class PeriodicTasks implements AutoCloseable {
                 LOG.warn("{}: {}", name, e.getMessage());
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Without its heartbeat, say, a server is gone for the cluster until it starts again.
+            // The thread must survive: a server without heartbeats is down until it is restarted.
             LOG.error("periodic task '{}' failed and will be retried", name, e);
         }
         return Optional.empty();
     }
 
-    /** All of them wait for the metadata group, again and again: that is one event. */
+    /** Logs a metadata outage once, although every task fails repeatedly during it. */
     private synchronized void groupUnavailable(String name, StorageException e) {
         if (waiting.isEmpty()) {
             LOG.warn("{}", e.getMessage());
@@ -124,7 +126,7 @@ final class PeriodicTasks implements AutoCloseable {
         }
     }
 
-    /** True if there is no next time. */
+    /** Waits for the delay or the trigger. Returns true if the task must stop. */
     private boolean pause(Semaphore due, Duration period) {
         try {
             boolean _ = !closed && due.tryAcquire(period.toNanos(), TimeUnit.NANOSECONDS);

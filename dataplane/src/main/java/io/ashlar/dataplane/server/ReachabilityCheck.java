@@ -19,26 +19,31 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out which other servers let this one in: connects to each now and then, says hello, and
- * leaves. The metadata group hears a server also where no other server reaches it: at a wrong
- * address, behind a firewall, with a certificate for another name. Thread-safe; time is passed in,
- * as nanoseconds of any monotonic clock.
+ * Checks which other servers this one can reach, by periodically connecting to each, completing the
+ * hello exchange and disconnecting. A server can send heartbeats to the metadata group although no
+ * other server reaches it: it may advertise a wrong address, be behind a firewall, or have a
+ * certificate for another name.
+ *
+ * <p>Thread-safe. Time is passed in as nanoseconds of any monotonic clock.
  */
 final class ReachabilityCheck implements AutoCloseable {
 
-    /** Connects until it is told to end. */
+    /** Opens a link, and retries until stopped. */
     interface Dialler {
 
-        /** Begins; {@code handler} hears of it on some thread. The result ends it. */
+        /**
+         * Starts connecting, and returns an action that stops. {@code handler} may be called on any
+         * thread.
+         */
         Runnable dial(ServerRow server, LinkHandler<ToPeer, FromPeer> handler);
     }
 
-    /** Between looks at one that was reached. */
+    /** The interval between checks of a reachable server. */
     private static final long HEALTHY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What is shorter may be a restart, or a machine that is busy. */
+    /** Shorter failures are not reported: they may be a restart or an overloaded machine. */
     static final long REPORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MAX_PER_POLL = 8;
@@ -52,7 +57,7 @@ final class ReachabilityCheck implements AutoCloseable {
         this.dialler = dialler;
     }
 
-    /** Connects to those whose turn it is, of the servers that the group calls alive. */
+    /** Connects to the live servers whose check is due. */
     synchronized void poll(List<ServerRow> servers, long now) {
         Map<ServerId, ServerRow> alive = new HashMap<>();
         servers.stream()
@@ -98,7 +103,7 @@ final class ReachabilityCheck implements AutoCloseable {
         failure.ifPresent(reason -> target.reason = reason);
     }
 
-    /** The living servers that have not let this one in for a while. */
+    /** Returns the live servers that have been unreachable for at least 5 s. */
     synchronized List<ServerReport.Unreached> unreached(long now) {
         List<ServerReport.Unreached> unreached = new ArrayList<>();
         for (Target n : targets.values()) {
@@ -122,7 +127,7 @@ final class ReachabilityCheck implements AutoCloseable {
         targets.clear();
     }
 
-    /** Another server, as long as it is the same process at the same address. */
+    /** The check state of another server. Discarded when its process or address changes. */
     private static final class Target {
         private final ServerRow row;
         private long next;
@@ -147,7 +152,7 @@ final class ReachabilityCheck implements AutoCloseable {
         }
     }
 
-    /** One attempt: over when the other has said hello, or has not. */
+    /** One connection attempt, which ends when the hello exchange succeeds or fails. */
     private final class Attempt implements LinkHandler<ToPeer, FromPeer> {
         private final Target target;
         private final long began;

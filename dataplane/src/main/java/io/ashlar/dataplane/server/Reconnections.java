@@ -8,24 +8,27 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Closes clients' connections to a volume when the metadata group says so: once for each request,
- * though it is told again and again, and by a new leader anew. For one thread.
+ * Closes the client connections of a volume when the metadata group requests it. Each request is
+ * handled once, although every heartbeat reply repeats it, also after a leader change. Used by one
+ * thread.
  */
 final class Reconnections {
 
-    /** More than anybody asks for while the group still tells of the first. */
+    /** How many request numbers are remembered; more than are ever outstanding at once. */
     private static final int REMEMBERED = 1024;
 
     private final Consumer<VolumeId> reconnect;
     private final SequencedSet<Long> handled = new LinkedHashSet<>();
     private List<Long> outstanding = List.of();
 
-    /** Calls {@code reconnect} for a volume whose clients are to connect anew. */
+    /**
+     * Creates a handler that calls {@code reconnect} for each volume whose clients must reconnect.
+     */
     Reconnections(Consumer<VolumeId> reconnect) {
         this.reconnect = reconnect;
     }
 
-    /** What the answer to a heartbeat says. */
+    /** Handles the requests in a heartbeat reply. */
     void heard(List<Answer.Reconnect> wanted) {
         for (Answer.Reconnect one : wanted) {
             if (handled.add(one.number())) {
@@ -38,7 +41,7 @@ final class Reconnections {
         }
     }
 
-    /** Requests that were heeded and that the group still waits for. */
+    /** Returns the handled requests that the next heartbeat must acknowledge. */
     List<Long> done() {
         return outstanding;
     }

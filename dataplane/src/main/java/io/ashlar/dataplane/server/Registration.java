@@ -18,14 +18,12 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The server's standing with the metadata group: registered once, then kept alive by heartbeats.
- */
+/** The server's session with the metadata group: registered once, then kept alive by heartbeats. */
 final class Registration {
 
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
 
-    /** Several terms of a session. */
+    /** Several session timeouts. */
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -37,11 +35,12 @@ final class Registration {
     private boolean warned;
 
     /**
-     * Registers.
+     * Registers the server.
      *
-     * @param cluster whose server this is
-     * @param copyShare told at every heartbeat how much this server may copy, in bytes a second
-     * @throws StorageException as the metadata group refuses it, or {@code UNAVAILABLE}
+     * @param cluster the cluster that this server belongs to
+     * @param copyShare receives this server's resync bandwidth, in bytes a second, at every
+     *     heartbeat
+     * @throws StorageException the metadata group's refusal, or {@code UNAVAILABLE}
      */
     Registration(
             MetadataClient client,
@@ -55,7 +54,10 @@ final class Registration {
         registerInTime();
     }
 
-    /** The name or the address may still belong to a process whose session has yet to expire. */
+    /**
+     * Retries, because the name or address may belong to a process whose session has not expired
+     * yet.
+     */
     private void registerInTime() {
         long deadline = System.nanoTime() + REGISTER_TIMEOUT.toNanos();
         while (true) {
@@ -73,7 +75,7 @@ final class Registration {
         }
     }
 
-    /** Tells the group of the devices, if they are others than it was told of. */
+    /** Registers again if the list of devices has changed. */
     void offer(List<Command.OfferedDevice> devices) {
         if (!devices.equals(register.devices())) {
             Command.RegisterServer before = register;
@@ -89,7 +91,7 @@ final class Registration {
             try {
                 register();
             } catch (StorageException e) {
-                register = before; // and the next call tries again
+                register = before; // so that the next call retries
                 throw e;
             }
         }
@@ -102,14 +104,14 @@ final class Registration {
     }
 
     /**
-     * One heartbeat; registers again if the group no longer knows this process.
+     * Sends one heartbeat, and registers again if the group no longer knows this process.
      *
-     * @param report what this server has to say
-     * @param handOver told what is to be handed over, again and again until it is
-     * @param reconnect told whose clients are to connect anew
-     * @param snapshots called as long as snapshots are to be taken of volumes held here
-     * @return what this server has to ask for, if the group says
-     * @throws StorageException {@code FENCED} if another process has taken this server's place
+     * @param report this server's status
+     * @param handOver receives each requested lease handover, at every heartbeat until it is done
+     * @param reconnect receives the volumes whose clients must reconnect
+     * @param snapshots called while snapshots are pending for volumes that this server coordinates
+     * @return the group's change counters, if it sends them
+     * @throws StorageException {@code FENCED} if another process has replaced this server
      */
     Optional<Notice> heartbeat(
             ServerReport report,
@@ -136,7 +138,7 @@ final class Registration {
         return Optional.empty();
     }
 
-    /** Says once what the group finds wrong with this server, and once that it is over. */
+    /** Logs the group's warning about this server once when it appears, and once when it clears. */
     private void logWarning(String warning) {
         if (warned == warning.isEmpty()) {
             warned = !warning.isEmpty();
@@ -149,7 +151,8 @@ final class Registration {
     }
 
     /**
-     * A group that lost its tables and began anew would give the ids of the mirrors here to others.
+     * Refuses a group that was recreated with empty mapping tables: it would assign the ids of this
+     * server's mirrors to other mirrors.
      */
     private void checkCluster() {
         if (client.ask(new Query.ShowStatus(true)) instanceof Answer.Status status

@@ -10,9 +10,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * A context that begins anew whenever the files were read again. Who resumes a session shows no
- * certificate, so a session must not outlive the authority that was believed when it began.
- * Thread-safe.
+ * An {@link SslContext} that is rebuilt, with an empty session cache, whenever the TLS files are
+ * reloaded. A resumed session presents no certificate, so it must not outlive the certificate
+ * authority that was trusted when it began. Thread-safe.
  */
 final class ReloadingSslContext extends SslContext {
 
@@ -29,7 +29,7 @@ final class ReloadingSslContext extends SslContext {
     }
 
     private Built build() {
-        int readings = files.readings(); // before: one too many does no harm
+        int readings = files.readings(); // read first: an extra rebuild is harmless
         return new Built(readings, factory.get());
     }
 
@@ -53,7 +53,7 @@ final class ReloadingSslContext extends SslContext {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // abstract in its parent
+    @SuppressWarnings("deprecation") // abstract in the superclass
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return latest().applicationProtocolNegotiator();
     }

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Walks the in-sync mirrors of a device, and reports those that were rolled back. Thread-safe. */
+/**
+ * Lists the in-sync mirrors of a device page by page, and reports the rolled-back ones to the
+ * metadata group. Thread-safe.
+ */
 final class RollbackReports {
 
     private final MetadataClient client;
@@ -25,14 +28,17 @@ final class RollbackReports {
     }
 
     /**
-     * What one walk found.
+     * The result of one pass over a device.
      *
      * @param listed how many in-sync mirrors the device has
      * @param reported how many of them were reported
      */
     record Walk(int listed, int reported) {}
 
-    /** Reports every in-sync mirror; again where a set changed between the list and the report. */
+    /**
+     * Reports every in-sync mirror, and repeats until none is left: an in-sync set may change
+     * between the listing and the report.
+     */
     void all(DeviceId device) {
         Walk last;
         do {
@@ -76,7 +82,10 @@ final class RollbackReports {
         return Optional.of(new Walk(listed, reported));
     }
 
-    /** A refusal may pass: peers have to say that they know the event, after each election. */
+    /**
+     * Treats a refusal as temporary: after each election, the metadata peers must first confirm
+     * that they support rollback reports.
+     */
     private static StorageException failure(DeviceId device, Answer answer) {
         return failure(
                 device, answer instanceof Answer.Rejected no ? no.message() : answer.toString());

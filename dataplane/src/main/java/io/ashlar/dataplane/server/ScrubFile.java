@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far the scrub of a device has come, in the file {@code scrub} beside it: one line of text. It
- * is a hint: without it, or with another's, a round begins anew.
+ * Stores a device's scrub position as one line of text, in the file {@code scrub} of its directory.
+ * The position is only a hint: if the file is missing or invalid, a new round starts.
  */
 final class ScrubFile {
 
@@ -35,26 +35,26 @@ final class ScrubFile {
     }
 
     /**
-     * A place in a round.
+     * A position in a scrub round.
      *
-     * @param mirror to be looked at next, or the one after it
-     * @param page of it
-     * @param bytes read in this round
-     * @param bad blocks found bad in this round
-     * @param started milliseconds since 1970
-     * @param ended the round before, likewise; 0 if there was none
+     * @param mirror the lowest mirror id still to verify
+     * @param page the next page of that mirror
+     * @param bytes the bytes read in this round
+     * @param bad the bad blocks found in this round
+     * @param started when this round started, in milliseconds since 1970
+     * @param ended when the previous round ended, in the same unit; 0 if there was none
      */
     record Progress(long mirror, int page, long bytes, long bad, long started, long ended) {
 
-        /** Of a round that begins. */
+        /** Returns the start of a round. */
         static Progress begin(long now, long ended) {
             return new Progress(0, 0, 0, 0, now, ended);
         }
     }
 
     /**
-     * Where it was left; the beginning of a first round if that is not known, or lies in the future
-     * and would keep the next round away.
+     * Returns the saved position, or the start of a first round if there is none. An end time in
+     * the future is also discarded, because it would postpone the next round.
      */
     Progress read(long now) {
         return line().map(LINE::matcher)

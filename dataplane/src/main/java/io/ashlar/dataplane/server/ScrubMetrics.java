@@ -4,7 +4,7 @@ import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the scrubs of all devices did, and those of one. Thread-safe. */
+/** Counts the scrub results of one device, and adds them to the server-wide meters. Thread-safe. */
 final class ScrubMetrics {
 
     private final Meter bytes;
@@ -28,13 +28,13 @@ final class ScrubMetrics {
         badHere.addAndGet(blocks);
     }
 
-    /** A round ended now. */
+    /** Records the end of a round. */
     void round(long nowMillis) {
         rounds.mark();
         ended = nowMillis;
     }
 
-    /** When the last round ended, as it was noted before this process began; 0 if none did. */
+    /** Restores the end time of the last round before this process started; 0 if there was none. */
     void lastRound(long endedMillis) {
         ended = endedMillis;
     }

@@ -11,8 +11,8 @@ import io.ashlar.metadata.api.Query;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Brings what a scrub found to the coordinator of the volume; where there is none, this server
- * takes the volume over, so that there is one by the next time. Called on a virtual thread.
+ * Passes the bad blocks that a scrub found to the volume's coordinator. If the volume has none,
+ * this server takes it over, so that the next report is delivered. Blocks the scrub's thread.
  */
 class ScrubReports {
 
@@ -30,7 +30,7 @@ class ScrubReports {
         shard.execute(() -> told.complete(shard.mirrors().scrubbed(mirror, found)));
         boolean heard = told.join();
         if (client.ask(new Query.ReadVolume(volume)) instanceof Answer.Volume v) {
-            // A mirror keeps the session of a coordinator that has gone: ask the tables too.
+            // A mirror keeps the session of a coordinator that is gone, so check the lease too.
             if (!heard || v.view().volume().lease().holder().isEmpty()) {
                 shard.execute(() -> shard.volume(v.view()).care());
             }

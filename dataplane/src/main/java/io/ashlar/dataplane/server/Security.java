@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may talk to a server, and what about.
+ * The authentication, authorization and encryption settings of a server.
  *
- * @param tls how daemons prove themselves to each other, on every connection between them; without
- *     it nothing is encrypted and whoever reaches a port is trusted
+ * @param tls the certificates for mutual TLS between daemons; without them, traffic is not
+ *     encrypted and every host that reaches a port is trusted
  * @param nbd whether NBD clients on TCP use TLS; clients on the unix socket never do
  * @param access what each client may do with each volume
- * @param keys for the volumes that are encrypted
+ * @param keys the master keys for encrypted volumes
  */
 public record Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, MasterKeys keys) {
 
-    /** For a network that is trusted as a whole. */
+    /** No TLS and no access rules, for a trusted network. */
     public static final Security NONE =
             new Security(Optional.empty(), TlsMode.OFF, AccessRules.OPEN, MasterKeys.NONE);
 
@@ -31,7 +31,7 @@ public record Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, 
         }
     }
 
-    /** What can be read again while the server runs. */
+    /** Returns the files that can be reloaded while the server runs. */
     public List<Reloadable> reloadables() {
         List<Reloadable> all = new ArrayList<>(tls.stream().toList());
         if (access instanceof Reloadable file) {

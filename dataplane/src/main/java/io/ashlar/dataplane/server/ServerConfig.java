@@ -12,24 +12,24 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * How a storage server is set up.
+ * The configuration of a storage server.
  *
- * @param server its name, stable over restarts
+ * @param server its name, which must not change between restarts
  * @param zone its failure domain
- * @param directory where it keeps its identity
- * @param devices where it keeps blocks; each is formatted when it is empty
- * @param metadata the metadata peers, {@code host:port,host:port,...}
- * @param peer where other servers connect; port 0 for any free one
- * @param nbd where clients connect; port 0 for any free one
- * @param nbdAlso where clients connect as well, without the cluster knowing
+ * @param directory where it stores its identity
+ * @param devices where it stores blocks; an empty directory is formatted
+ * @param metadata the addresses of the metadata peers, as {@code host:port,host:port,...}
+ * @param peer the listen address for other servers; port 0 for any free one
+ * @param nbd the listen address for clients; port 0 for any free one
+ * @param nbdAlso further listen addresses for clients, which are not advertised
  * @param nbdSocket a unix socket for clients on this machine
- * @param shards how many event loops, 1 to 64
- * @param timing the protocol's times, equal on all servers of a cluster
- * @param resyncBytesPerSecond how fast each volume copies to returning mirrors, at least 1 MiB
- * @param scrub how each device is read through for bad blocks
- * @param security who may talk to it
- * @param mapBytes memory outside the heap for the maps of each device, at least 1 MiB
- * @param advertised what others are told instead of where it listens
+ * @param shards the number of event loops, 1 to 64
+ * @param timing the protocol's timeouts, which must be equal on all servers of a cluster
+ * @param resyncBytesPerSecond the resync bandwidth limit of each volume, at least 1 MiB
+ * @param scrub the settings for background scrubbing
+ * @param security the TLS, access and key settings
+ * @param mapBytes the off-heap memory for the block maps of each device, at least 1 MiB
+ * @param advertised the addresses to advertise instead of the listen addresses
  * @param directWrites whether devices may write large batches with direct I/O
  * @param inlineIo whether event loops may do small device writes on their own threads
  */
@@ -53,11 +53,12 @@ public record ServerConfig(
         boolean directWrites,
         boolean inlineIo) {
 
-    /** 512 MiB/s. */
+    /** The default resync bandwidth: 512 MiB/s. */
     public static final long DEFAULT_RESYNC = 512L << 20;
 
     /**
-     * 1 GiB, taken as blocks are written: the maps of 256 GiB in memory, of the rest on the device.
+     * The default block map cache: 1 GiB, allocated as blocks are written. It covers 256 GiB of
+     * data; further map pages are read from the device.
      */
     public static final long DEFAULT_MAP = 1L << 30;
 
@@ -100,7 +101,7 @@ public record ServerConfig(
                 true);
     }
 
-    /** A server that is reached where it listens. */
+    /** Configures a server that advertises the addresses that it listens on. */
     public ServerConfig(
             ServerId server,
             String zone,
@@ -137,15 +138,15 @@ public record ServerConfig(
     }
 
     /**
-     * Addresses for others, where they differ from those to listen on: in a container, behind a
-     * router that translates, or when the server listens on all addresses of its machine.
+     * The addresses to advertise, if they differ from the listen addresses: in a container, behind
+     * NAT, or when the server listens on a wildcard address.
      *
-     * @param peer for other servers
-     * @param nbd for clients
+     * @param peer the address for other servers
+     * @param nbd the address for clients
      */
     public record Advertised(Optional<HostPort> peer, Optional<HostPort> nbd) {
 
-        /** Others connect where the server listens. */
+        /** Advertises the listen addresses. */
         public static final Advertised NOTHING = new Advertised(Optional.empty(), Optional.empty());
     }
 
@@ -154,14 +155,14 @@ public record ServerConfig(
         return LogOptions.DEFAULT.withMapBytes(mapBytes).withDirectWrites(directWrites);
     }
 
-    /** Where other servers connect; it listens on this port. */
+    /** Returns the address advertised to other servers, given the port that was bound. */
     HostPort peerAt(int port) {
         return advertised.peer().orElseGet(() -> new HostPort(peer.host(), port));
     }
 
     /**
-     * Where clients connect; it listens for them on this port. Who listens for them on all
-     * addresses is known to them by the one that the other servers use.
+     * Returns the address advertised to clients, given the port that was bound. A wildcard host is
+     * replaced with the host advertised to other servers.
      */
     HostPort nbdAt(int port) {
         HostPort told = advertised.nbd().orElseGet(() -> new HostPort(nbd.host(), port));
@@ -169,25 +170,25 @@ public record ServerConfig(
     }
 
     /**
-     * A device.
+     * The configuration of one device.
      *
-     * @param path a directory
-     * @param size tells what it may hold; asked when it is formatted, the device remembers it. Its
-     *     disk may not be mounted before that
+     * @param path its directory
+     * @param size supplies its capacity, which the device then stores. Called only when the device
+     *     is formatted, because its disk may not be mounted before
      */
     public record OneDevice(Path path, Supplier<ByteSize> size) {
 
-        /** One whose size is given. */
+        /** Configures a device with a fixed capacity. */
         public OneDevice(Path path, ByteSize capacity) {
             this(path, () -> capacity);
         }
     }
 
     /**
-     * The background reading of all that a device holds.
+     * The settings for background scrubbing of each device.
      *
-     * @param bytesPerSecond at most; 0 for never
-     * @param pause between the end of a round and the next
+     * @param bytesPerSecond the read rate limit; 0 disables scrubbing
+     * @param pause the time between the end of one round and the start of the next
      */
     public record Scrub(long bytesPerSecond, Duration pause) {
 

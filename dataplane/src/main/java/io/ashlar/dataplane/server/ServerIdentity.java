@@ -18,23 +18,23 @@ import java.util.Properties;
 import java.util.UUID;
 
 /**
- * Who a server's directory says it is: drawn when the directory is first used, bound to one
- * cluster.
+ * The identity stored in a server's directory. It is generated when the directory is first used,
+ * and is bound to one cluster.
  *
- * @param server its name
- * @param identity so that two machines cannot share a name
- * @param cluster to which it belongs
+ * @param server the server's name
+ * @param identity a random value that keeps two machines from sharing a name
+ * @param cluster the cluster that the server belongs to
  */
 public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) {
 
     private static final String FILE = "identity.properties";
 
     /**
-     * Reads the identity, or makes it, unless the metadata group knows the server: then the
-     * directory is not the one that it had.
+     * Reads the identity, or creates it. Refuses to create one for a name that the metadata group
+     * already knows, because that server had a different directory.
      *
-     * @throws StorageException {@code INVALID} if the directory is another server's, {@code
-     *     WRONG_CLUSTER} if another cluster's, {@code ALREADY_EXISTS} if the server has another
+     * @throws StorageException {@code INVALID} if the directory belongs to another server, {@code
+     *     WRONG_CLUSTER} if to another cluster, {@code ALREADY_EXISTS} if the server has another
      *     directory, {@code IO} if it cannot be used
      */
     static ServerIdentity of(
@@ -82,10 +82,10 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     }
 
     /**
-     * Makes a directory that of a server which the metadata group knows and whose own is lost.
+     * Writes a registered server's identity into a new directory, after the original was lost.
      *
-     * @throws StorageException {@code ALREADY_EXISTS} if it is a server's, {@code IO} if it cannot
-     *     be used
+     * @throws StorageException {@code ALREADY_EXISTS} if the directory has an identity, {@code IO}
+     *     if it cannot be used
      */
     public static void adopt(Path directory, ServerRow server, ClusterId cluster) {
         Path file = directory.resolve(FILE);
@@ -103,10 +103,10 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     }
 
     /**
-     * Reads whose directory it is.
+     * Reads the identity of a server's directory.
      *
-     * @throws StorageException {@code NOT_FOUND} if it is no server's, {@code CORRUPT} or {@code
-     *     IO} if it cannot be read
+     * @throws StorageException {@code NOT_FOUND} if the directory has none, {@code CORRUPT} or
+     *     {@code IO} if it cannot be read
      */
     public static ServerIdentity read(Path directory) {
         Path file = directory.resolve(FILE);

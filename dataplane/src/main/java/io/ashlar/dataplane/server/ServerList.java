@@ -11,9 +11,9 @@ final class ServerList {
     private ServerList() {}
 
     /**
-     * Asks the metadata group.
+     * Queries the metadata group.
      *
-     * @throws StorageException if it does not answer, or refuses
+     * @throws StorageException if the group is unavailable or refuses
      */
     static Answer.Servers read(MetadataClient client) {
         return switch (client.ask(new Query.ListServers())) {

@@ -18,9 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * Shows the volumes that this server coordinates, the servers that it needs for them, its devices
- * and its event loops. A scraper never waits for any of them: what belongs to a loop is read there
- * by a chore, once a second.
+ * Publishes the metrics of this server's volumes, links, devices and event loops. A periodic task
+ * polls the loops and devices once a second, so a metrics scrape never waits for them.
  */
 final class ServerMetrics {
 
@@ -54,18 +53,18 @@ final class ServerMetrics {
         }
     }
 
-    /** Shows one more device; its disk may have been mounted late. */
+    /** Publishes the metrics of another device. */
     void add(DeviceMonitor device) {
         devices.add(device);
         metrics.show("device", device.name(), DeviceReading.class, device::reading);
     }
 
-    /** What is done with volumes now. */
+    /** Returns the current I/O and resync rates of the busiest volumes. */
     List<ServerReport.VolumeUse> use() {
         return rates.now();
     }
 
-    /** How full the devices are. */
+    /** Returns the used and free space of each device. */
     List<ServerReport.DeviceSpace> space() {
         return devices.stream().flatMap(device -> device.space().stream()).toList();
     }

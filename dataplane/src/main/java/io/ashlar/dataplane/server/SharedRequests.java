@@ -13,13 +13,11 @@ import java.util.function.Function;
  */
 final class SharedRequests<K, A> {
 
-    /** What a caller gets that comes while a request with its key is in flight. */
+    /** Which answer a caller gets if a request with its key is already in flight. */
     enum Late {
-        /**
-         * That request's answer: for commands, which have one effect however often they are sent.
-         */
+        /** The answer to that request. For idempotent commands. */
         JOINS,
-        /** The answer to the next request: for reads, which must begin after the call. */
+        /** The answer to the next request. For reads, which must start after the call. */
         WAITS_FOR_NEXT
     }
 
@@ -29,7 +27,7 @@ final class SharedRequests<K, A> {
     /** Has a key for as long as its thread runs. */
     private final Map<K, List<Consumer<A>>> waiting = new HashMap<>();
 
-    /** {@code request} blocks, and does not throw. */
+    /** Creates an instance. {@code request} may block, and must not throw. */
     SharedRequests(Late late, Function<K, A> request) {
         this.late = late;
         this.request = request;

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Enforces one reply per request. {@link VolumeCatalog} wraps every volume and snapshot in it, so
- * it holds for all front ends. A client may reuse a request's identifier after the first reply, and
- * would take a second one for the reply to its next request. On the volume's loop.
+ * the rule holds for all front ends. A client may reuse a request's identifier after the first
+ * reply, and would mistake a second reply for that of its next request. Runs on the volume's loop.
  */
 final class SingleReplyVolume implements AttachedVolume {
 

@@ -56,8 +56,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A storage server: mirrors on its devices, volumes that it coordinates, and the front end through
- * which clients reach any volume of the cluster.
+ * A storage server. It stores mirrors on its devices, coordinates the volumes whose leases it
+ * holds, and runs an NBD server through which clients reach any volume of the cluster. Its threads
+ * are described in threads.md.
  */
 public final class StorageServer implements AutoCloseable {
 
@@ -99,7 +100,7 @@ public final class StorageServer implements AutoCloseable {
                         ? Transport.best().loops(config.shards())
                         : Transport.best().plainLoops(config.shards());
         parts.push(() -> loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).await());
-        // After the loops, so closed before them: their last answers still find a loop.
+        // Opened after the loops and thus closed before them, so final completions can run.
         OpenDevices devices =
                 closing(
                         new OpenDevices(
@@ -268,10 +269,10 @@ public final class StorageServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server; returns when it is registered and accepts clients.
+     * Starts a server, and returns when it is registered and accepts clients.
      *
-     * @param client stays the caller's to close, after the server
-     * @throws StorageException naming what stands in the way; nothing is left running
+     * @param client must be closed by the caller, after the server
+     * @throws StorageException if the server cannot start; nothing is left running
      */
     public static StorageServer start(ServerConfig config, MetadataClient client, Metrics metrics) {
         Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -289,7 +290,7 @@ public final class StorageServer implements AutoCloseable {
         Transport _ = Transport.best();
     }
 
-    /** A group that was started a moment ago needs a leader first. */
+    /** Reads the cluster id. Waits up to 30 s, because a new group must first elect a leader. */
     private static ClusterId clusterOf(MetadataClient client) {
         long deadline = System.nanoTime() + ELECTION_WAIT.toNanos();
         while (true) {
@@ -409,17 +410,17 @@ public final class StorageServer implements AutoCloseable {
         return listeners;
     }
 
-    /** Where clients connect. */
+    /** Returns the address advertised to clients. */
     public HostPort nbdAddress() {
         return nbdAddress;
     }
 
-    /** Where other servers connect. */
+    /** Returns the address advertised to other servers. */
     public HostPort peerAddress() {
         return peerAddress;
     }
 
-    /** Steps down from its volumes, syncs its devices, ends everything that it started. */
+    /** Steps down from its volumes, syncs its devices, and stops all its threads. */
     @Override
     public synchronized void close() {
         Closing.all(parts);

@@ -12,17 +12,20 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** TLS as the daemon's certificates make it: 1.3 among ourselves, for NBD clients also 1.2. */
+/**
+ * Builds TLS contexts from the daemon's certificates: TLS 1.3 between servers, and TLS 1.2 or 1.3
+ * for NBD clients.
+ */
 final class TlsContexts {
 
     private static final String[] OURS = {"TLSv1.3"};
 
-    /** The NBD document has every implementation support 1.2 (section "TLS versions"). */
+    /** The NBD specification requires support for TLS 1.2 (section "TLS versions"). */
     private static final String[] CLIENTS = {"TLSv1.3", "TLSv1.2"};
 
     private TlsContexts() {}
 
-    /** Between servers: both sides prove that they belong to the cluster. */
+    /** Returns the contexts for mutual TLS between servers. */
     static LinkTls links(TlsFiles files) {
         return new LinkTls(
                 build(
@@ -42,8 +45,8 @@ final class TlsContexts {
     }
 
     /**
-     * Towards NBD clients. They have an authority of their own: with a certificate of the cluster's
-     * they could pass for a server.
+     * Returns the context for NBD clients. Clients have a separate certificate authority, because a
+     * certificate from the cluster's authority would let them impersonate a server.
      */
     static SslContext clients(TlsFiles files) {
         Optional<X509ExtendedTrustManager> authority = files.clientTrustManager();

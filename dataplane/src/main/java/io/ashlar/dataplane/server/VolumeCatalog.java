@@ -36,18 +36,19 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The cluster's volumes as the front end sees them. A volume that is served or reached from here
- * already is attached although the metadata group does not answer (P9). Thread-safe.
+ * Resolves export names and attaches volumes for the NBD front end. A volume that this server
+ * already coordinates or forwards to can be attached while the metadata group is unavailable
+ * (protocol.md, P9). Thread-safe.
  */
 final class VolumeCatalog implements VolumeDirectory {
 
-    /** How long the metadata group may take to say that a name means another volume now. */
+    /** How long to wait for the metadata group before using the cached volume for a name. */
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
 
-    /** So many extents are taken over at once. */
+    /** The limit on extents in concurrent takeovers. */
     private static final int EXTENTS_AT_ONCE = 160;
 
-    /** A lease costs about as much as so many extents. */
+    /** Acquiring a lease costs about as much as taking over this many extents. */
     private static final int LEASE_WEIGHT = 4;
 
     private final MetadataClient client;
@@ -114,7 +115,7 @@ final class VolumeCatalog implements VolumeDirectory {
                         () -> admitted(name, reply, view -> reply.done(export(view.volume()))));
     }
 
-    /** A snapshot that is taken, with its volume. */
+    /** Looks up a completed snapshot and its volume. */
     private void snapshot(
             SnapshotName name, Reply<?> reply, BiConsumer<VolumeView, SnapshotRow> use) {
         view(
@@ -132,7 +133,10 @@ final class VolumeCatalog implements VolumeDirectory {
                                                         "there is no snapshot '" + name + "'")));
     }
 
-    /** Who lists the volumes asks about each, and some give up at the first refusal. */
+    /**
+     * Published volumes are not listed: clients query each listed export, and some stop at the
+     * first refusal.
+     */
     private static boolean opensByName(VolumeRow volume) {
         return Admission.of(volume.publications()).admits(0);
     }
@@ -159,7 +163,10 @@ final class VolumeCatalog implements VolumeDirectory {
         return PublishedName.of(name).map(PublishedName::number).orElse(0L);
     }
 
-    /** A client that may not use the volume hears so at once; the coordinator is sure of it. */
+    /**
+     * Looks up a volume, and refuses early if it is published to another node. The coordinator
+     * makes the authoritative check.
+     */
     private void admitted(String name, Reply<?> reply, Consumer<VolumeView> use) {
         view(
                 volume(name),
@@ -195,7 +202,10 @@ final class VolumeCatalog implements VolumeDirectory {
         });
     }
 
-    /** What a name means now; or meant last, if that is within reach and the group is silent. */
+    /**
+     * Resolves a name. Falls back to the cached volume if the metadata group is unavailable and the
+     * volume is still reachable from here.
+     */
     private void view(String name, Reply<?> reply, Consumer<VolumeView> use) {
         VolumeView before = attachedBefore.get(name);
         if (before == null) {
@@ -212,7 +222,7 @@ final class VolumeCatalog implements VolumeDirectory {
         });
     }
 
-    /** It may have been deleted, and made again, while it is still served. */
+    /** Queries the group first, because the volume may have been deleted and recreated. */
     private void viewUnlessReplaced(
             String name, VolumeView before, Reply<?> reply, Consumer<VolumeView> use) {
         CompletableFuture<Answer> lookup = new CompletableFuture<>();
@@ -240,7 +250,7 @@ final class VolumeCatalog implements VolumeDirectory {
         Shard shard = placements.of(view.volume().id());
         shard.execute(() -> {
             if (shard.reaches(view.volume().id())) {
-                shard.attach(view, publication(name), reply); // needs no takeover, so no turn
+                shard.attach(view, publication(name), reply); // no takeover, so no queueing
             } else {
                 attaching.add(
                         weight(view),
@@ -252,7 +262,8 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     /**
-     * A living holder has taken the extents over, or is at it. Large volumes leave others a place.
+     * Returns the permits for an attachment. Extents cost nothing if a live lease holder has them.
+     * The cap keeps a large volume from taking all permits.
      */
     private static int weight(VolumeView view) {
         boolean held =
@@ -268,7 +279,8 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     /**
-     * Who may use a volume changes: an old list refuses nobody, the coordinator has the new one.
+     * Removes the publications before caching, so that an outdated list refuses no client. The
+     * coordinator has the current list.
      */
     private static VolumeView withoutPublications(VolumeView view) {
         return new VolumeView(

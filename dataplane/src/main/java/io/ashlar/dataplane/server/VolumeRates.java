@@ -13,12 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes rates of what is counted, for the heartbeat: the busiest volumes, and those that are copied
- * to mirrors that come back. Pure; one thread looks, any reads.
+ * Computes the per-volume rates that a heartbeat reports, for volumes in resync and for the busiest
+ * ones. Does no I/O. One thread polls, and any thread may read.
  */
 final class VolumeRates {
 
-    /** Of a rate of copying, what the newest second weighs: copies come in bursts. */
+    /**
+     * The weight of the newest sample in the moving average of the resync rate, which is bursty.
+     */
     private static final double WEIGHT = 0.3;
 
     private static final ClientTotals ZERO = new ClientTotals(0, 0, 0, 0, 0, 0);
@@ -29,17 +31,17 @@ final class VolumeRates {
     private long polledAt;
     private volatile List<VolumeUse> now = List.of();
 
-    /** Since the last look. */
+    /** Returns the rates between the last two polls. */
     List<VolumeUse> now() {
         return now;
     }
 
     /**
-     * Looks again.
+     * Takes a new sample.
      *
-     * @param clients totals of the volumes that clients use here, by name
-     * @param left bytes still to copy of the volumes that are coordinated here, by name
-     * @param nanos of any monotonic clock
+     * @param clients the client totals of each volume at this server, by name
+     * @param left the bytes still to resync for each volume coordinated here, by name
+     * @param nanos the time on any monotonic clock
      */
     void poll(Map<String, ClientTotals> clients, Map<String, Long> left, long nanos) {
         double seconds = (nanos - polledAt) / 1e9;
@@ -71,7 +73,7 @@ final class VolumeRates {
     private VolumeUse use(
             String name, Map<String, ClientTotals> clients, long left, double seconds) {
         ClientTotals total = clients.getOrDefault(name, ZERO);
-        // One that is counted anew, as another volume of that name is, begins from nothing.
+        // Counters that went backwards were reset, for example because the volume was recreated.
         ClientTotals last =
                 Optional.ofNullable(before.get(name))
                         .filter(t -> t.reads() <= total.reads() && t.writes() <= total.writes())

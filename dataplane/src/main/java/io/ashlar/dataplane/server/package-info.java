@@ -1,6 +1,9 @@
 /**
- * The storage daemon put together: devices, shards, peer links, front end, and its standing with
- * the metadata group. Plain blocking code on virtual threads; nothing here is on the I/O path.
+ * Assembles the storage server from devices, shards, links to other servers and the NBD front end,
+ * and maintains its session with the metadata group.
+ *
+ * <p>Most of this package is blocking code that runs in periodic tasks or on virtual threads. The
+ * I/O path is in {@code shard}.
  */
 @NullMarked
 package io.ashlar.dataplane.server;

@@ -7,20 +7,22 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bytes that wait for this server's devices. Each server that writes here has a bound of its own,
- * but a disk that hangs keeps what all of them have sent. Thread-safe.
+ * Limits the write payload queued for this server's devices. Each sending server has its own limit,
+ * but a hung disk would accumulate the writes of all of them. Thread-safe.
  */
 final class DeviceBacklog {
 
     private final AtomicLong waiting = new AtomicLong();
     private final long maxBytes;
 
-    /** With a bound; a single request goes beyond it. */
+    /**
+     * Creates a backlog with a limit, which a single request may exceed if nothing else is queued.
+     */
     DeviceBacklog(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** Takes a request's bytes, or refuses them. */
+    /** Reserves a request's bytes, or returns false if the backlog is full. */
     boolean take(long bytes) {
         long before = waiting.getAndAdd(bytes);
         if (bytes == 0 || before == 0 || before + bytes <= maxBytes) {
@@ -30,12 +32,12 @@ final class DeviceBacklog {
         return false;
     }
 
-    /** They were answered. */
+    /** Releases the bytes of a completed request. */
     void give(long bytes) {
         waiting.addAndGet(-bytes);
     }
 
-    /** How many bytes a request brings. */
+    /** Returns the payload size of a request. */
     static long bytes(StoreRequest request) {
         if (!(request instanceof StoreRequest.Append(JournalRecord record))) {
             return 0;

@@ -7,37 +7,40 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The devices of this server. Thread-safe: one whose disk is mounted late joins the others. */
+/**
+ * The devices that serve I/O on this server. Thread-safe, because devices that are mounted late are
+ * added while the shards run.
+ */
 public final class Devices {
 
-    /** Of the heap, for what waits for devices. */
+    /** The write backlog may use one third of the heap. */
     private static final int SHARE = 3;
 
     private final Map<DeviceId, DeviceStore> stores = new ConcurrentHashMap<>();
     private final DeviceBacklog backlog =
             new DeviceBacklog(Runtime.getRuntime().maxMemory() / SHARE);
 
-    /** Of opened devices. */
+    /** Creates the set from the devices that are open. */
     public Devices(Collection<? extends DeviceStore> opened) {
         opened.forEach(this::add);
     }
 
-    /** One more is open, and the shards know its mirrors. */
+    /** Adds a device. The shards must already know its mirrors. */
     public void add(DeviceStore opened) {
         stores.put(opened.device(), opened);
     }
 
-    /** The device with this identity. */
+    /** Returns the device with this id. */
     public Optional<DeviceStore> of(DeviceId device) {
         return Optional.ofNullable(stores.get(device));
     }
 
-    /** What waits for them. */
+    /** Returns the write backlog that all devices share. */
     DeviceBacklog backlog() {
         return backlog;
     }
 
-    /** All of them. */
+    /** Returns all devices. */
     public Collection<DeviceStore> all() {
         return stores.values();
     }

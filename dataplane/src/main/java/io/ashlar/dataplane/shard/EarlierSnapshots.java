@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Since what a client can be told the changes of a snapshot. */
+/** Finds the earlier snapshots that a client can use as the base for changed-block queries. */
 public final class EarlierSnapshots {
 
     private EarlierSnapshots() {}
 
-    /** A snapshot as clients see it. */
+    /** Describes a snapshot as an NBD export. */
     public static ExportInfo export(VolumeView view, SnapshotRow snapshot) {
         List<String> earlier = before(view, snapshot).map(SnapshotRow::name).toList().reversed();
         return new ExportInfo(
@@ -24,7 +24,9 @@ public final class EarlierSnapshots {
                 earlier);
     }
 
-    /** What is meant by the name of an earlier snapshot, or by a mark; empty if nothing. */
+    /**
+     * Resolves the name of an earlier snapshot, or a mark. Returns empty if it is not a valid base.
+     */
     static Optional<SnapshotMark> mark(
             ClusterId cluster, VolumeView view, SnapshotRow snapshot, String since) {
         return SnapshotMark.isMeant(since)

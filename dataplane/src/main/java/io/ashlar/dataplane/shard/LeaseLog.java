@@ -9,14 +9,14 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the course of each epoch into the log, and passes its coordinator's notes on. */
+/** Logs the lifecycle of each lease epoch, and forwards its coordinator's events. */
 final class LeaseLog implements LeaseWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumeHost.class);
 
     private final BiConsumer<String, Note> notes;
 
-    /** {@code notes} gets each with the name of its volume. */
+    /** Creates a log that passes each event to {@code notes}, with its volume's name. */
     LeaseLog(BiConsumer<String, Note> notes) {
         this.notes = notes;
     }

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A shard's links to the servers of the volumes that it coordinates. On the shard's loop. */
+/**
+ * A shard's outgoing links to other servers, with their liveness probes. Runs on the shard's loop.
+ */
 final class Links {
 
     private static final Logger LOG = LoggerFactory.getLogger(Links.class);
@@ -33,7 +35,7 @@ final class Links {
         this.liveness = liveness;
     }
 
-    /** Whether the link is up; it is dialled if it was never wanted before. */
+    /** Returns whether the link is up, and starts connecting on first use. */
     boolean want(ServerId server) {
         shard.wake();
         ServerLink entry = byServer.get(server);
@@ -46,25 +48,25 @@ final class Links {
         return entry.link != null;
     }
 
-    /** Whether the link is up. */
+    /** Returns whether the link is up. */
     boolean up(ServerId server) {
         ServerLink entry = byServer.get(server);
         return entry != null && entry.link != null;
     }
 
-    /** Whether the server knows of roll calls; true while there is no link to it. */
+    /** Returns whether the server supports roll calls; true while there is no link to it. */
     boolean callsRoll(ServerId server) {
         ServerLink entry = byServer.get(server);
         return entry == null || entry.link == null || entry.link.callsRoll();
     }
 
-    /** Whether the server knows of snapshots; true while there is no link to it. */
+    /** Returns whether the server supports snapshots; true while there is no link to it. */
     boolean keepsSnapshots(ServerId server) {
         ServerLink entry = byServer.get(server);
         return entry == null || entry.link == null || entry.link.keepsSnapshots();
     }
 
-    /** The servers to which links are needed, and whether they are up. */
+    /** Returns the servers to which links are needed, and whether each link is up. */
     Map<ServerId, Boolean> states() {
         Map<ServerId, Boolean> states = new HashMap<>();
         byServer.forEach((server, entry) -> states.put(server, entry.link != null));
@@ -111,12 +113,14 @@ final class Links {
             if (dial != null) {
                 dial.close();
             }
-        } catch (Exception e) { // the contract of AutoCloseable
+        } catch (Exception e) { // AutoCloseable declares Exception
             LOG.warn("while closing the link to {}", server, e);
         }
     }
 
-    /** Carries no messages: its greeting and its signs of life show that the server runs. */
+    /**
+     * A link without messages. Its hello and heartbeats show that the remote process is running.
+     */
     private final class Probe implements LinkHandler<ToPeer, FromPeer> {
 
         private final ServerId server;

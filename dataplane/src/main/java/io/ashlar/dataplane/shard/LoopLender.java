@@ -6,11 +6,12 @@ import io.ashlar.dataplane.store.Lender;
 import io.netty.channel.EventLoop;
 
 /**
- * Lends a shard's thread to devices. It has time for a sync while it sees nothing but the writes of
- * one extent, one after the other: any other client would wait for each sync. On the loop.
+ * Lends a shard's thread to devices for inline I/O (threads.md). The thread may also wait for a
+ * sync, but only while the shard sees nothing but consecutive writes to one extent: any other
+ * client would be delayed by each sync. Runs on the shard's loop.
  */
 final class LoopLender implements Lender {
-    /** Writes in a row. */
+    /** After this many consecutive writes, the shard is assumed to have a single writer. */
     static final int SINGLE_WRITER_STREAK = 16;
 
     private final EventLoop loop;
@@ -21,7 +22,10 @@ final class LoopLender implements Lender {
         this.loop = loop;
     }
 
-    /** A request goes to a mirror, or comes to one: a write is seen several times. */
+    /**
+     * Observes a request to a mirror, sent or received. The same write is seen once for each
+     * mirror.
+     */
     void saw(MirrorRequest request) {
         if (request instanceof MirrorRequest.Write write) {
             long step = write.record().position().seq() - seq;
@@ -32,7 +36,7 @@ final class LoopLender implements Lender {
         }
     }
 
-    /** The loop works for another client. */
+    /** Records work for another client, which ends the streak. */
     void sawAnother() {
         streak = 0;
     }

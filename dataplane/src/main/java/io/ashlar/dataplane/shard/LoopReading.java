@@ -3,7 +3,7 @@ package io.ashlar.dataplane.shard;
 import io.ashlar.common.metrics.Latency;
 import io.ashlar.common.metrics.Meaning;
 
-/** What a server shows of one of its event loops. */
+/** The metrics of one event loop. */
 public record LoopReading(
         @Meaning("Timer delay of the event loop, sampled 40 times a second under load.")
                 Latency.Counted delay,

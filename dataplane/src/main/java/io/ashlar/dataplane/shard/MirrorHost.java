@@ -31,10 +31,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The mirrors of one shard, each with its device. On the shard's loop. */
+/**
+ * Hosts the mirrors of one shard: routes requests to them, and connects each to its device. Runs on
+ * the shard's loop.
+ */
 public final class MirrorHost {
 
-    /** Only the session ends: what is missing is sent again. */
+    /** This failure ends only the mirror's session. The coordinator resends the missing writes. */
     private static final StoreAnswer BACKLOG_FULL =
             new StoreAnswer.Failed(
                     ErrorCode.INVALID, "the write backlog of the server's devices is full");
@@ -58,7 +61,7 @@ public final class MirrorHost {
         this.devices = devices;
     }
 
-    /** A mirror that was found on a device. */
+    /** Adds a mirror that was found on a device. */
     public void recovered(DeviceStore device, StoredMirror stored) {
         mirrors.put(
                 stored.id(),
@@ -67,7 +70,7 @@ public final class MirrorHost {
                         device));
     }
 
-    /** The mirrors that exist here. */
+    /** Returns the mirrors that exist on this shard. */
     public List<MirrorId> existing() {
         return mirrors.values().stream()
                 .map(Hosted::mirror)
@@ -76,18 +79,18 @@ public final class MirrorHost {
                 .toList();
     }
 
-    /** Whether an in-sync mirror lacks flushed data here, or is missing. */
+    /** Returns whether an in-sync mirror lacks flushed data here, or is missing. */
     public boolean lacksFlushedData(InSyncMirror expected) {
         Hosted hosted = mirrors.get(expected.mirror());
         return hosted == null || hosted.mirror().lacks(expected.flushed());
     }
 
-    /** A coordinator on another server asks. */
+    /** Handles a request from another server. */
     public void received(PeerLink<FromPeer> link, ToMirror message) {
         received(new ReplyPath.Over(link), message);
     }
 
-    /** The link is gone: replies to it are dropped. */
+    /** Forgets a closed link. Replies for it are dropped. */
     public void closed(PeerLink<FromPeer> link) {
         Long number = numbers.remove(new ReplyPath.Over(link));
         if (number != null) {
@@ -111,7 +114,7 @@ public final class MirrorHost {
         }
     }
 
-    /** A coordinator reads from the mirror beside it, and from others only if it has to. */
+    /** Tells the device whether to expect reads. A coordinator prefers its local mirror. */
     private static void hint(DeviceStore device, ReplyPath path, ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence) {
             device.expectReads(message.mirror(), path instanceof ReplyPath.Here);
@@ -152,13 +155,15 @@ public final class MirrorHost {
                 });
     }
 
-    /** A scrub found blocks of a mirror bad; false if no coordinator could be told. */
+    /**
+     * Reports bad blocks found by a scrub. Returns false if the mirror has no coordinator session.
+     */
     public boolean scrubbed(MirrorId mirror, StoreAnswer.Corrupt found) {
         Hosted hosted = mirrors.get(mirror);
         return hosted != null && hosted.mirror().scrubbed(found);
     }
 
-    /** Gives the space of a mirror back whose volume is no more. */
+    /** Deletes a mirror and frees its space. */
     public void drop(MirrorId mirror) {
         Hosted hosted = mirrors.remove(mirror);
         if (hosted != null) {
@@ -166,7 +171,7 @@ public final class MirrorHost {
         }
     }
 
-    /** Has devices give up the snapshots that are no more, of the mirrors that the tables list. */
+    /** Frees the snapshots that the mapping tables no longer have, on the listed mirrors. */
     public void keepSnapshots(Set<MirrorId> listed, Answer.MirrorsOn tables) {
         for (Hosted hosted : mirrors.values()) {
             if (listed.contains(hosted.mirror().id())) {
@@ -175,12 +180,15 @@ public final class MirrorHost {
         }
     }
 
-    /** Has devices give up snapshots that have ended. */
+    /** Frees the given deleted snapshots. */
     public void dropSnapshots(Map<VolumeId, Set<SnapshotId>> ended) {
         mirrors.values().forEach(hosted -> hosted.mirror().dropSnapshots(ended));
     }
 
-    /** A device gets at once what this turn of the loop brings for it. */
+    /**
+     * Batches the requests of this loop iteration for a device, like plugging in the Linux block
+     * layer.
+     */
     private void plug(DeviceStore device) {
         if (plugged.isEmpty()) {
             shard.loop().execute(this::unplug);
@@ -190,7 +198,10 @@ public final class MirrorHost {
         }
     }
 
-    /** Several devices work side by side, on their own threads. */
+    /**
+     * Starts the batches. Only a single device may borrow the loop's thread; several run in
+     * parallel on their own threads.
+     */
     private void unplug() {
         if (plugged.size() == 1) {
             plugged.getFirst().unplug(lender);
@@ -214,7 +225,7 @@ public final class MirrorHost {
         }
     }
 
-    /** What one mirror needs of the world. */
+    /** Connects one mirror's state machine to the clock, its device and the links. */
     private final class Port implements MirrorPort {
 
         private final DeviceStore device;

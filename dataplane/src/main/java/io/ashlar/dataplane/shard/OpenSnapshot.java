@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A client's open snapshot, which can be read only. */
+/** A snapshot that a client has attached, read-only. Runs on the shard's loop. */
 final class OpenSnapshot implements AttachedVolume {
 
     private final ExportInfo info;
@@ -41,7 +41,7 @@ final class OpenSnapshot implements AttachedVolume {
         this.closed = closed;
     }
 
-    /** Whether it was deleted. */
+    /** Returns whether the snapshot was deleted. */
     boolean gone() {
         return blocks.gone();
     }
@@ -80,7 +80,7 @@ final class OpenSnapshot implements AttachedVolume {
         reply.failed(ErrorCode.READ_ONLY, "'" + info.name() + "' is a snapshot");
     }
 
-    /** It is on stable storage since it was taken. */
+    /** Succeeds immediately: a snapshot is durable once it is taken. */
     @Override
     public void flush(Reply<Done> reply) {
         reply.done(Done.DONE);
@@ -106,7 +106,7 @@ final class OpenSnapshot implements AttachedVolume {
         onLost = action;
     }
 
-    /** It was deleted, or the server stops. */
+    /** Notifies the client that the snapshot can no longer be read. */
     void lost() {
         onLost.run();
     }

@@ -7,7 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The snapshots that clients have open on one shard. On its loop. */
+/** The snapshots that clients have attached on one shard. Runs on the shard's loop. */
 final class OpenSnapshots {
 
     private final Shard shard;

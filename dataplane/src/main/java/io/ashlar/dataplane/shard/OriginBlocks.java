@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a clone inherits. The metadata group is asked where it is; what is read before it answers
- * waits. On the shard's loop.
+ * Reads the parent snapshot of a clone. Reads are queued until the metadata group has said where
+ * the snapshot is stored. Runs on the shard's loop.
  */
 final class OriginBlocks implements OriginSource {
 
@@ -69,7 +69,7 @@ final class OriginBlocks implements OriginSource {
         ready.forEach(request -> request.accept(opened));
     }
 
-    /** One timer, however often {@link #look} is called meanwhile. */
+    /** Keeps at most one timer, however often {@link #look} is called meanwhile. */
     private void retryLater() {
         if (!retryScheduled) {
             retryScheduled = true;

@@ -6,14 +6,14 @@ import io.ashlar.dataplane.message.ToPeer;
 import io.ashlar.dataplane.net.LinkHandler;
 import io.netty.channel.EventLoop;
 
-/** Keeps a link to another server, wherever that server is now. */
+/** Maintains a link to another server, following changes of its address. */
 public interface PeerDialer {
 
     /**
-     * Dials, and dials again, until closed.
+     * Connects, and reconnects until the result is closed.
      *
-     * @param shard of the caller, for the hello
-     * @param loop where the handler is called
+     * @param shard the caller's shard, which is sent in the hello
+     * @param loop the loop on which the handler is called
      */
     AutoCloseable dial(
             ServerId server, int shard, EventLoop loop, LinkHandler<ToPeer, FromPeer> handler);

@@ -2,14 +2,14 @@ package io.ashlar.dataplane.shard;
 
 import io.ashlar.common.metrics.Meaning;
 
-/** What a server shows of another one, to which its volumes need links. */
+/** The metrics of this server's links to one remote server. */
 public record PeerReading(
         @Meaning("Open links to that server; each event loop that uses it has one.") int links,
         @Meaning("Links that are needed.") int linksWanted,
         @Meaning("Age of the oldest write that a mirror there has not acknowledged.")
                 double lagSeconds) {
 
-    /** Of another event loop as well. */
+    /** Merges the metrics of another event loop. */
     public PeerReading and(PeerReading other) {
         return new PeerReading(
                 links + other.links,

@@ -11,45 +11,47 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which shard a volume, and with it every mirror of it, belongs to on this server. Thread-safe:
- * links are accepted on any loop and ask it for every message.
+ * Assigns each volume, and all its mirrors on this server, to one shard. Thread-safe: links on any
+ * loop consult it for every message.
  */
 public final class Placements {
 
     private final List<Shard> shards;
     private final Map<MirrorId, Shard> byMirror = new ConcurrentHashMap<>();
 
-    /** Over all shards of the server, at least one. */
+    /** Creates the assignment for all shards of the server, of which there is at least one. */
     public Placements(List<Shard> shards) {
         this.shards = List.copyOf(shards);
     }
 
-    /** The shard of a volume. */
+    /** Returns the shard of a volume. */
     public Shard of(VolumeId volume) {
         return shards.get((int) Long.remainderUnsigned(volume.value(), shards.size()));
     }
 
     /**
-     * Where a link lives that comes from another server's shard: volumes are spread alike on all
-     * servers with as many shards, so that its messages are for this loop's shard.
+     * Returns the loop for an incoming link from a remote shard. Servers with equal shard counts
+     * assign volumes identically, so the link's messages need not change threads.
      */
     public EventLoop home(int theirShard) {
         return shards.get(theirShard % shards.size()).loop();
     }
 
-    /** A mirror is here; its volume decides where. */
+    /** Assigns a local mirror to the shard of its volume. */
     public Shard place(MirrorId mirror, VolumeId volume) {
         Shard shard = of(volume);
         byMirror.put(mirror, shard);
         return shard;
     }
 
-    /** A mirror is here no longer. */
+    /** Removes the assignment of a dropped mirror. */
     public void forget(MirrorId mirror) {
         byMirror.remove(mirror);
     }
 
-    /** Where a message belongs; nowhere if it is for a mirror that was never fenced here. */
+    /**
+     * Returns the shard for a message, or empty if the mirror is unknown here. A fence assigns it.
+     */
     public Optional<Shard> of(ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence fence) {
             return Optional.of(place(message.mirror(), fence.label().volume()));

@@ -8,10 +8,10 @@ import java.time.Duration;
  */
 final class ProbeDemand {
 
-    /** A healthy link in use brings a {@code PONG} every 250 ms. */
+    /** A healthy, active link delivers a {@code PONG} every 250 ms. */
     private static final long OVERDUE = Duration.ofMillis(300).toNanos();
 
-    /** A server that was late is likely to be late again. */
+    /** How long a probe stays open: a server that was late is likely to be late again. */
     private static final long KEPT = Duration.ofSeconds(10).toNanos();
 
     private boolean awaiting;
@@ -23,7 +23,7 @@ final class ProbeDemand {
         return awaiting;
     }
 
-    /** Something was sent, or a link is being made. */
+    /** Records that a message was sent, or that a connection attempt started. */
     void await(long now) {
         if (!awaiting) {
             awaiting = true;
@@ -31,12 +31,12 @@ final class ProbeDemand {
         }
     }
 
-    /** Something has come, or the attempt to connect has failed. */
+    /** Records that data arrived, or that the connection attempt failed. */
     void answered() {
         awaiting = false;
     }
 
-    /** Whether the probe should be open now. */
+    /** Returns whether the probe should be open now. */
     boolean needed(long now) {
         if (awaiting && now - awaitingSince > OVERDUE) {
             needed = true;

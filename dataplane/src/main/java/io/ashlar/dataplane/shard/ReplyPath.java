@@ -4,10 +4,10 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.FromPeer;
 import io.ashlar.dataplane.net.PeerLink;
 
-/** Where a mirror's replies go: over the link on which a request came, or to this very server. */
+/** The route of a mirror's replies: the link on which the request arrived, or a local shard. */
 sealed interface ReplyPath {
 
-    /** To a shard of this server. */
+    /** Delivers replies to a shard of this server. */
     record Here(Shard shard) implements ReplyPath {
 
         void send(FromMirror message) {
@@ -15,7 +15,7 @@ sealed interface ReplyPath {
         }
     }
 
-    /** Over a link. */
+    /** Sends replies over a link. */
     record Over(PeerLink<FromPeer> link) implements ReplyPath {
 
         void send(FromMirror message) {

@@ -37,8 +37,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One event loop and what lives on it. Everything but {@link #execute} and the accessors is called
- * on the loop.
+ * One event loop and the state that it owns: mirrors, coordinators, snapshot readers and outgoing
+ * links. All methods except {@link #execute} and the accessors must be called on the loop.
  */
 public final class Shard implements AutoCloseable {
 
@@ -60,12 +60,12 @@ public final class Shard implements AutoCloseable {
     private final AtomicLong events = new AtomicLong();
 
     /**
-     * An idle shard.
+     * Creates a shard that is not started yet.
      *
      * @param index its number on this server
-     * @param peers makes links to other servers
-     * @param control the metadata group, asked off the loop
-     * @param notes takes what coordinators report, with the name of their volume
+     * @param peers opens links to other servers
+     * @param control sends requests to the metadata group, off the loop
+     * @param notes receives coordinator events, with the name of their volume
      */
     public Shard(
             int index,
@@ -87,23 +87,23 @@ public final class Shard implements AutoCloseable {
         this.snapshots = new OpenSnapshots(this);
     }
 
-    /** Begins to tick, as one of several. */
+    /** Starts the timer of a shard that is one of several. */
     public void start(Placements all) {
         placements = Optional.of(all);
         start();
     }
 
-    /** Begins to tick. */
+    /** Starts the timer. */
     public void start() {
         execute(ticker::start);
     }
 
-    /** Something has begun that needs ticks. */
+    /** Switches the timer to its fast interval, because work has started. */
     void wake() {
         ticker.wake();
     }
 
-    /** A request goes to a mirror, or comes to one. */
+    /** Observes a request to a mirror, sent or received. */
     void saw(MirrorRequest request) {
         lender.saw(request);
         if (!request.routine()) {
@@ -125,12 +125,12 @@ public final class Shard implements AutoCloseable {
         return events.getOpaque();
     }
 
-    /** Its loop. */
+    /** Returns the shard's event loop. */
     public EventLoop loop() {
         return loop;
     }
 
-    /** Runs on the loop: at once if already there. */
+    /** Runs a task on the loop, immediately if called from it. */
     public void execute(Runnable task) {
         if (loop.inEventLoop()) {
             task.run();
@@ -164,29 +164,29 @@ public final class Shard implements AutoCloseable {
         return leases.forwarder();
     }
 
-    /** What other servers forward to this shard. */
+    /** Returns the sessions of the servers that forward client I/O to this shard. */
     public HostedSessions hostedSessions() {
         return leases.hostedSessions();
     }
 
-    /** Whether {@link #attach} would need nothing of the metadata group (P9). */
+    /** Returns whether {@link #attach} can succeed without the metadata group (protocol.md, P9). */
     public boolean reaches(VolumeId volume) {
         return leases.reaches(volume);
     }
 
     /**
-     * Opens a volume for a client of this server, wherever it is served.
+     * Opens a volume for a client of this server, whichever server holds its lease.
      *
-     * @param publication that the client names; 0 for none
+     * @param publication the publication number in the client's export name; 0 for none
      */
     public void attach(VolumeView view, long publication, Reply<AttachedVolume> reply) {
         leases.attach(view, publication, reply);
     }
 
     /**
-     * Opens a snapshot for a client of this server, wherever its volume is served.
+     * Opens a snapshot for a client of this server, whichever server holds the volume's lease.
      *
-     * @throws io.ashlar.common.error.StorageException {@code LOCKED} if its key is not here
+     * @throws io.ashlar.common.error.StorageException {@code LOCKED} if this server lacks its key
      */
     public AttachedVolume open(VolumeView view, SnapshotRow snapshot) {
         return snapshots.open(view, snapshot);
@@ -252,12 +252,12 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** The volumes coordinated here whose mirrors are about to come or go, or are missing. */
+    /** Returns the volumes coordinated here that have mirrors joining, leaving or missing. */
     public List<VolumeId> unsettled() {
         return leases.unsettled();
     }
 
-    /** What there is on this loop now. */
+    /** Returns the current metrics of this shard's volumes and links. */
     public ShardReading reading() {
         Map<String, VolumeReading> readings = new HashMap<>();
         Map<ServerId, Long> lags = new HashMap<>();
@@ -276,7 +276,7 @@ public final class Shard implements AutoCloseable {
         return new ShardReading(readings, peers, busy);
     }
 
-    /** How late this loop is; from any thread. */
+    /** Returns the timer delay of this loop. Thread-safe. */
     public LoopReading delay() {
         return ticker.reading();
     }
@@ -291,7 +291,7 @@ public final class Shard implements AutoCloseable {
             try {
                 epoch.tick();
             } catch (RuntimeException | OutOfMemoryError e) {
-                // Thrown on, it would end the ticks of every volume here for good.
+                // One volume's failure must not keep the other volumes from ticking.
                 LOG.error("volume {}: a tick failed", epoch.name(), e);
             }
         }
@@ -300,7 +300,7 @@ public final class Shard implements AutoCloseable {
         return !epochs.stream().allMatch(ServedEpoch::quiescent) || readers.any();
     }
 
-    /** The host of a volume, made if there is none yet. */
+    /** Returns the host of a volume, creating it if necessary. */
     public VolumeHost volume(VolumeView view) {
         wake();
         countEvent();
@@ -308,8 +308,9 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * A coordinator sends, or a reader of a snapshot, whose mirrors may belong to another shard: to
-     * this very server over a task, else over the link.
+     * Sends a request from a coordinator or snapshot reader. A local mirror gets it as a task on
+     * its shard, which may be another one for a clone's parent. A remote mirror gets it over the
+     * link.
      */
     void send(ServerId server, ToMirror message) {
         wake();
@@ -325,7 +326,9 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** What a server would say that does not even know the question: the link would end with it. */
+    /**
+     * Fakes the refusal of a server that predates snapshots. The real request would close the link.
+     */
     private static FromMirror tooOld(ServerId server, ToMirror message) {
         return new FromMirror(
                 message.mirror(),
@@ -336,7 +339,7 @@ public final class Shard implements AutoCloseable {
                         "server '" + server + "' runs a version without snapshots: upgrade it"));
     }
 
-    /** A mirror answered one of this shard's coordinators, or a reader of a snapshot. */
+    /** Delivers a mirror's reply to a coordinator or snapshot reader of this shard. */
     void received(FromMirror message) {
         wake();
         if (message.epoch() == 0) {
@@ -346,7 +349,7 @@ public final class Shard implements AutoCloseable {
         }
     }
 
-    /** The link to a server came up or went down. */
+    /** Handles a link to a server coming up or going down. */
     void linked(ServerId server, boolean up) {
         wake();
         countEvent();
@@ -354,7 +357,10 @@ public final class Shard implements AutoCloseable {
         readers.linked(server, up);
     }
 
-    /** Steps down from every volume, so that others need not wait, and lets the links go. */
+    /**
+     * Steps down from every volume, so that other servers can take over at once, and closes the
+     * links.
+     */
     @Override
     public void close() {
         ticker.stop();

@@ -5,11 +5,11 @@ import io.ashlar.dataplane.lease.VolumeReading;
 import java.util.Map;
 
 /**
- * What there is on an event loop.
+ * The metrics of one shard.
  *
- * @param volumes that are coordinated there, by name
- * @param peers to which it has, or needs, links
- * @param busy whether a coordinator has work, or a volume is unsettled
+ * @param volumes the volumes that it coordinates, by name
+ * @param peers the servers to which it has or needs links
+ * @param busy whether a coordinator has work, or a volume has mirrors joining, leaving or missing
  */
 public record ShardReading(
         Map<String, VolumeReading> volumes, Map<ServerId, PeerReading> peers, boolean busy) {}

@@ -12,7 +12,10 @@ import io.ashlar.metadata.model.VolumeView;
 import java.util.List;
 import java.util.Optional;
 
-/** What one snapshot shows, also where its volume is a clone. On the shard's loop. */
+/**
+ * Reads the blocks of one snapshot, including those that a clone inherits from its parent. Runs on
+ * the shard's loop.
+ */
 final class SnapshotBlocks implements BlockSource, AutoCloseable {
 
     private final Shard shard;
@@ -27,7 +30,7 @@ final class SnapshotBlocks implements BlockSource, AutoCloseable {
         this.blocks = origin.<BlockSource>map(from -> new LayeredBlocks(own, from)).orElse(own);
     }
 
-    /** Whether it was deleted. */
+    /** Returns whether the snapshot was deleted. */
     boolean gone() {
         return own.gone();
     }
@@ -42,12 +45,12 @@ final class SnapshotBlocks implements BlockSource, AutoCloseable {
         blocks.survey(first, count, reply);
     }
 
-    /** Which runs of a range of bytes changed since an earlier snapshot of the same volume. */
+    /** Finds the runs in a byte range that changed since an earlier snapshot of the same volume. */
     void changes(SnapshotMark since, long offset, long length, Reply<List<Allocation>> reply) {
         own.changes(since, blocks, offset, length, reply);
     }
 
-    /** What was asked for is not answered any more. */
+    /** Closes the readers. Requests in flight are never answered. */
     @Override
     public void close() {
         shard.readers().close(own);

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who reads snapshots on one shard, and which mirror's answer is for whom. On its loop. */
+/**
+ * Owns the snapshot readers of one shard, and routes mirror replies to them. Runs on the shard's
+ * loop.
+ */
 final class SnapshotReaders {
 
     private final Shard shard;
@@ -40,7 +43,7 @@ final class SnapshotReaders {
         readers.values().remove(reader);
     }
 
-    /** Replies to readers belong to no epoch. */
+    /** Routes a reply by its reader number. Such replies have epoch 0. */
     void received(FromMirror message) {
         SnapshotReader to = readers.get(message.conn());
         if (to != null) {
@@ -94,7 +97,9 @@ final class SnapshotReaders {
             }
         }
 
-        /** Empty where the metadata group does not answer: what is known is used on. */
+        /**
+         * Applies a new view. If the metadata group was unavailable, the reader keeps the old one.
+         */
         private void refreshed(Optional<Optional<VolumeView>> now) {
             refreshing = false;
             SnapshotReader reader = readers.get(number);

@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Ticks on a loop: often while there is anything to time, else only to see how late the loop is.
+ * A shard's timer. It ticks every 25 ms while there is work, and otherwise once a second to measure
+ * the loop's delay. Runs on the shard's loop.
  */
 final class Ticker {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -25,7 +26,10 @@ final class Ticker {
     private long busyTicks;
     private volatile long due = System.nanoTime();
 
-    /** {@code work} is done at each tick, and says whether there was any. */
+    /**
+     * Creates a timer that calls {@code work} at each tick, which returns whether the shard is
+     * busy.
+     */
     Ticker(EventLoop loop, Liveness liveness, BooleanSupplier work) {
         this.liveness = liveness;
         this.loop = loop;
@@ -36,7 +40,7 @@ final class Ticker {
         after(BUSY_NANOS);
     }
 
-    /** There is work from now on. */
+    /** Switches to the fast interval. */
     void wake() {
         if (idle) {
             stop();
@@ -44,7 +48,10 @@ final class Ticker {
         }
     }
 
-    /** Whether every tick has found work for a while: more than one question and its answer. */
+    /**
+     * Returns whether the last eight ticks all found work, which takes more than one routine
+     * request.
+     */
     boolean working() {
         return busyTicks >= WORKING_TICKS;
     }
@@ -61,7 +68,7 @@ final class Ticker {
         next = Optional.of(loop.schedule(this::tick, nanos, TimeUnit.NANOSECONDS));
     }
 
-    /** A pause is not made up for. */
+    /** Runs one tick. Ticks that were missed are skipped. */
     private void tick() {
         delay.took(Math.max(0, System.nanoTime() - due));
         idle = false;
@@ -73,7 +80,7 @@ final class Ticker {
         }
     }
 
-    /** From any thread. */
+    /** Returns the loop's metrics. Thread-safe. */
     LoopReading reading() {
         return new LoopReading(delay.counted(), Math.max(0, System.nanoTime() - due) / 1e9);
     }

@@ -1,8 +1,9 @@
 /**
- * The shells around the state machines: a shard is one event loop and everything that lives on it,
- * the mirrors on this server's devices and the volumes that this server coordinates. All state of a
- * volume is touched on its shard's loop only; disks and the metadata group answer by tasks on that
- * loop.
+ * Connects the coordinator and mirror state machines to event loops, devices and links.
+ *
+ * <p>A shard is one event loop with the mirrors and volumes assigned to it. All state of a volume
+ * is accessed only on its shard's loop. Devices and the metadata group deliver their results as
+ * tasks on that loop.
  */
 @NullMarked
 package io.ashlar.dataplane.shard;

@@ -2,7 +2,7 @@ package io.ashlar.dataplane.nbd.protocol;
 
 /** What a client may do with a volume. */
 public enum Access {
-    /** Nothing; the volume is not listed. */
+    /** No access; the volume is not listed. */
     NONE,
     /** Read. */
     READ_ONLY,

@@ -32,12 +32,12 @@ public enum Command {
         this.ownFlags = ownFlags;
     }
 
-    /** Whether a number is a command's. */
+    /** Returns whether a command has this number. */
     public static boolean known(int number) {
         return number < BY_NUMBER.length;
     }
 
-    /** The command with a {@link #known} number. */
+    /** Returns the command with a {@link #known} number. */
     public static Command of(int number) {
         return BY_NUMBER[number];
     }
@@ -46,7 +46,7 @@ public enum Command {
         return number;
     }
 
-    /** Whether all these flags mean something here; FUA is valid for every command. */
+    /** Returns whether all flags are valid for this command. FUA is valid for every command. */
     boolean accepts(int flags, Dialect dialect) {
         int valid = ownFlags | FUA;
         if (dialect == Dialect.SIMPLE) {
@@ -58,12 +58,12 @@ public enum Command {
         return (flags & ~valid) == 0;
     }
 
-    /** Whether it changes the volume. */
+    /** Returns whether the command modifies the volume. */
     public boolean changes() {
         return this == WRITE || this == TRIM || this == WRITE_ZEROES;
     }
 
-    /** As metrics call it. */
+    /** Returns the command's name in metrics. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

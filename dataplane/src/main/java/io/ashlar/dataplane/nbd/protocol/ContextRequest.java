@@ -10,23 +10,23 @@ import java.util.stream.Stream;
 /**
  * The data of a LIST_META_CONTEXT or SET_META_CONTEXT option.
  *
- * @param name the export's
- * @param queries each with a namespace and a colon
+ * @param name the export name
+ * @param queries the context queries, each starting with a namespace and a colon
  */
 public record ContextRequest(String name, List<String> queries) {
 
     public static final String ALLOCATION = "base:allocation";
 
     /**
-     * Of a snapshot: what changed since an earlier one, whose name or mark follows. Bit 0 of a
-     * run's flags is set if it did.
+     * The prefix of a snapshot's changed-block context. The name or mark of an earlier snapshot
+     * follows. Bit 0 of a run's flags is set if the run has changed since then.
      */
     public static final String SINCE = "x-ashlar:since:";
 
-    /** In one session. */
+    /** The most contexts in one session. */
     private static final int MAX_CONTEXTS = 4;
 
-    /** Parses; empty if the data are not of the form. */
+    /** Parses the option's data, or returns empty if it is malformed. */
     public static Optional<ContextRequest> parse(byte[] data) {
         ByteBuffer in = ByteBuffer.wrap(data);
         if (in.remaining() < 8) {
@@ -56,7 +56,7 @@ public record ContextRequest(String name, List<String> queries) {
         return in.hasRemaining() ? Optional.empty() : Optional.of(queries);
     }
 
-    /** Those that a SET selects, {@link #ALLOCATION} first. */
+    /** Returns the contexts that a SET selects, with {@link #ALLOCATION} first. */
     List<String> selected(ExportInfo export) {
         return Stream.concat(
                         queries.stream().filter(ALLOCATION::equals),
@@ -66,7 +66,7 @@ public record ContextRequest(String name, List<String> queries) {
                 .toList();
     }
 
-    /** Those that a LIST shows; of marks only what is asked for. */
+    /** Returns the contexts that a LIST shows. A mark is shown only if a query names it. */
     List<String> listed(ExportInfo export) {
         return Stream.concat(
                         Stream.concat(

@@ -4,11 +4,11 @@ import io.ashlar.dataplane.volume.Allocation;
 import java.util.List;
 
 /**
- * How a range begins in one metadata context.
+ * The block status of a range in one metadata context.
  *
- * @param id of the context in the session
+ * @param id the context's id in the session
  * @param context its name
- * @param runs from the range's start, perhaps not to its end
+ * @param runs consecutive runs from the start of the range, which may not reach its end
  */
 public record ContextStatus(int id, String context, List<Allocation> runs) {
 
@@ -17,7 +17,9 @@ public record ContextStatus(int id, String context, List<Allocation> runs) {
 
     private static final int ZERO = 2;
 
-    /** As {@code qemu:dirty-bitmap:} has it; with {@link #ZERO} if it reads as zeros now. */
+    /**
+     * The same flag as in {@code qemu:dirty-bitmap:}. Combined with {@link #ZERO} for zeroed runs.
+     */
     private static final int CHANGED = 1;
 
     public int flags(Allocation run) {

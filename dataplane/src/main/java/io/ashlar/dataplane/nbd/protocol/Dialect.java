@@ -9,12 +9,12 @@ public enum Dialect {
     /** Requests and chunks with 64-bit lengths. */
     EXTENDED;
 
-    /** Bytes of a request's header. */
+    /** Returns the size of a request header. */
     public int requestBytes() {
         return this == EXTENDED ? 32 : 28;
     }
 
-    /** Bytes of a chunk's (or simple reply's) header. */
+    /** Returns the header size of a chunk or simple reply. */
     int replyBytes() {
         return switch (this) {
             case SIMPLE -> 16;

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** The transmission flags (NBD_FLAG_*): what an export can do, as told in the handshake. */
+/** The transmission flags (NBD_FLAG_*), which announce an export's features in the handshake. */
 final class ExportFlags {
 
     static final int HAS_FLAGS = 1;
@@ -17,7 +17,7 @@ final class ExportFlags {
 
     private ExportFlags() {}
 
-    /** The flags for what was negotiated. */
+    /** Returns the flags for a negotiated session. */
     static int of(Session session) {
         int flags = HAS_FLAGS | SEND_FLUSH | SEND_FUA | CAN_MULTI_CONN | SEND_CACHE;
         flags |=

@@ -6,10 +6,10 @@ import io.ashlar.dataplane.volume.ExportInfo;
 import java.nio.ByteBuffer;
 import java.util.Set;
 
-/** What a client is told of an export by EXPORT_NAME, INFO and GO. */
+/** Encodes the description of an export in replies to EXPORT_NAME, INFO and GO. */
 public final class ExportReply {
 
-    /** NBD_INFO_*: what can be asked for. */
+    /** The information types (NBD_INFO_*). */
     static final int EXPORT = 0;
 
     static final int NAME = 1;
@@ -24,7 +24,7 @@ public final class ExportReply {
 
     private ExportReply() {}
 
-    /** The answer to EXPORT_NAME, which has no header. */
+    /** Encodes the reply to EXPORT_NAME, which has no header. */
     static byte[] bare(ExportInfo export, Session session, boolean zeroes) {
         return ByteBuffer.allocate(10 + (zeroes ? RESERVED_BYTES : 0))
                 .putLong(export.sizeBytes())
@@ -32,7 +32,7 @@ public final class ExportReply {
                 .array();
     }
 
-    /** The answer to INFO and GO. */
+    /** Encodes the replies to INFO and GO. */
     static byte[] informed(int option, ExportInfo export, Session session, Set<Integer> wanted) {
         OptionReply reply = new OptionReply(option);
         reply.with(
@@ -59,7 +59,7 @@ public final class ExportReply {
         return reply.acknowledged();
     }
 
-    /** Clients that attach again tell by the id whether it is the same volume. */
+    /** Includes the id, so that a reconnecting client can check that it has the same volume. */
     private static String description(ExportInfo export) {
         return "Ashlar volume "
                 + export.id().map(id -> id + " ").orElse("")

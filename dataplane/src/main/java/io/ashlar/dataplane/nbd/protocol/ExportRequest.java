@@ -8,12 +8,12 @@ import java.util.TreeSet;
 /**
  * The data of an INFO or GO option.
  *
- * @param name the export's
- * @param wanted the information asked for, by number
+ * @param name the export name
+ * @param wanted the requested information types
  */
 record ExportRequest(String name, Set<Integer> wanted) {
 
-    /** Parses; empty if the data are not of the form. */
+    /** Parses the option's data, or returns empty if it is malformed. */
     static Optional<ExportRequest> parse(byte[] data) {
         ByteBuffer in = ByteBuffer.wrap(data);
         if (in.remaining() < 6) {

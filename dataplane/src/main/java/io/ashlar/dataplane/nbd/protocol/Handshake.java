@@ -15,20 +15,20 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The server's side of fixed newstyle negotiation on one connection: inputs in, effects out, no
- * I/O. At most one option is under way; while the directory is asked, no other may be applied.
+ * The server side of fixed newstyle negotiation on one connection, as a state machine without I/O.
+ * It handles one option at a time: no option may be applied while a directory query is pending.
  */
 public final class Handshake {
 
     private static final int FIXED_NEWSTYLE = 1;
     private static final int NO_ZEROES = 2;
 
-    /** Stands for data that were not kept: most options only ask whether there are any. */
+    /** A placeholder for skipped data. Most options only check whether data is present. */
     private static final byte[] SOME_DATA = {0};
 
     private static final String NO_DEFAULT = "there is no default export: name a volume";
 
-    /** Beyond the limit, for each export that was listed: clients go on to ask about each. */
+    /** Extra options allowed for each listed export, because clients then query each one. */
     private static final int OPTIONS_PER_EXPORT = 4;
 
     private final TlsMode tls;
@@ -51,14 +51,14 @@ public final class Handshake {
         this.maxOptions = maxOptions;
     }
 
-    /** A handshake from its first byte. */
+    /** Starts a handshake on a new connection. */
     public static Handshake plain(TlsMode tls, Function<String, Access> access, int maxOptions) {
         return new Handshake(tls, access, maxOptions);
     }
 
     /**
-     * What follows STARTTLS: no option from before it counts, only the client's flags, which are
-     * not said again.
+     * Returns the handshake that follows STARTTLS. It forgets all earlier options, but keeps the
+     * client's flags, which are not sent again.
      */
     public Handshake encrypted(Function<String, Access> accessOverTls) {
         Handshake next = new Handshake(tls, accessOverTls, maxOptions);
@@ -68,7 +68,7 @@ public final class Handshake {
         return next;
     }
 
-    /** What the server says first. */
+    /** Returns the server's initial message. */
     public static byte[] greeting() {
         return ByteBuffer.allocate(18)
                 .putLong(Magic.GREETING)
@@ -77,12 +77,12 @@ public final class Handshake {
                 .array();
     }
 
-    /** Whether the directory's answer is awaited. */
+    /** Returns whether a directory query is pending. */
     public boolean waiting() {
         return !(pending instanceof PendingQuery.None);
     }
 
-    /** Advances. */
+    /** Applies an input, and returns the effects to perform in order. */
     public List<HandshakeEffect> apply(HandshakeInput input) {
         return switch (input) {
             case HandshakeInput.ClientFlags(int flags) -> clientFlags(flags);
@@ -126,7 +126,7 @@ public final class Handshake {
             case OptionCode.EXTENDED_HEADERS -> extendedHeaders(data);
             case OptionCode.LIST_META_CONTEXT -> whole ? metaContext(code, data) : tooBig(code);
             case OptionCode.SET_META_CONTEXT -> {
-                contexts = List.of(); // also when this one fails
+                contexts = List.of(); // even if this option fails
                 yield whole ? metaContext(code, data) : tooBig(code);
             }
             default ->
@@ -348,7 +348,7 @@ public final class Handshake {
         }
         boolean chooses = code == OptionCode.INFO || code == OptionCode.GO;
         if (chooses && tls == TlsMode.OPTIONAL && !encrypted) {
-            // Whether a certificate opens it is known when one has been shown.
+            // A client certificate might grant access, so ask for TLS.
             return refuse(
                     code,
                     OptionReply.ERR_TLS_REQD,

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** What a handshake asks of the connection around it, in order. */
+/** An action that a handshake requests from its connection. */
 public sealed interface HandshakeEffect {
 
     /** Send these bytes. */
@@ -13,13 +13,15 @@ public sealed interface HandshakeEffect {
     /** Ask the directory for one volume; no further option is read before the answer. */
     record FindExport(String name) implements HandshakeEffect {}
 
-    /** Open a volume, which may take a takeover; no further option is read before the answer. */
+    /**
+     * Attach a volume, which may require a takeover; no further option is read before the answer.
+     */
     record AttachExport(String name) implements HandshakeEffect {}
 
-    /** Speak TLS from here on; the handshake goes on in a new one that knows the client. */
+    /** Start TLS. A new handshake then continues with the client's identity. */
     record StartTls() implements HandshakeEffect {}
 
-    /** The handshake is over; the attached volume is served as agreed. */
+    /** End the handshake, and serve the attached volume as negotiated. */
     record BeginTransmission(Session session) implements HandshakeEffect {}
 
     /** Close the connection once all is sent. */

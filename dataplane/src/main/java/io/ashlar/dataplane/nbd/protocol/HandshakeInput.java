@@ -4,7 +4,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.dataplane.volume.ExportInfo;
 import java.util.List;
 
-/** What happens to a handshake: bytes from the client, answers from the directory. */
+/** An input to a handshake: a message from the client, or an answer from the volume directory. */
 public sealed interface HandshakeInput {
 
     /** The client's flags, its first four bytes. */
@@ -14,10 +14,10 @@ public sealed interface HandshakeInput {
     @SuppressWarnings("ArrayRecordComponent") // read once, never compared
     record Option(int code, byte[] data) implements HandshakeInput {}
 
-    /** An option whose data were too long to keep and have been skipped. */
+    /** An option whose data was too long and has been skipped. */
     record OversizedOption(int code) implements HandshakeInput {}
 
-    /** The bytes are not NBD, or so much that they are an attack. */
+    /** The input is not NBD, or is long enough to count as a denial-of-service attack. */
     record Malformed(String reason) implements HandshakeInput {}
 
     /** Answers {@link HandshakeEffect.ListExports}. */
@@ -29,7 +29,7 @@ public sealed interface HandshakeInput {
     /** Answers {@link HandshakeEffect.AttachExport}. */
     record Attached(ExportInfo export) implements HandshakeInput {}
 
-    /** Answers any of the three: it did not work. */
+    /** Reports that a directory query failed. */
     record Failed(ErrorCode code, String message) implements HandshakeInput {}
 
     /** The server is closing. */

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Cuts the client's side of a handshake into inputs. Keeps at most one option of at most {@code
- * maxOptionBytes}, allocated when its header has come.
+ * Parses the client's side of a handshake into inputs. It buffers one option of at most {@code
+ * maxOptionBytes}, which is allocated when its header has arrived.
  */
 public final class HandshakeReader {
 
-    /** Longer options are not even skipped: the document's bound of what is no attack. */
+    /** Longer options close the connection; the specification allows treating them as an attack. */
     private static final long MAX_SKIPPED_BYTES = 32L << 20;
 
     private static final int FLAGS_BYTES = 4;
@@ -46,7 +46,7 @@ public final class HandshakeReader {
         return new HandshakeReader(maxOptionBytes, Part.HEADER, OPTION_HEADER_BYTES);
     }
 
-    /** Consumes bytes up to the end of the next input; empty if they do not reach it. */
+    /** Consumes bytes up to the end of the next input. Returns empty if more bytes are needed. */
     public Optional<HandshakeInput> next(ByteBuf in) {
         while (true) {
             if (part == Part.SKIPPED) {

@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** The numbers that begin messages. */
+/** The magic numbers that start NBD messages. */
 public final class Magic {
 
     /** ASCII NBDMAGIC: the first thing a server sends. */

@@ -2,7 +2,7 @@ package io.ashlar.dataplane.nbd.protocol;
 
 import io.ashlar.common.error.ErrorCode;
 
-/** The error values that the document allows in a reply. */
+/** The error values that the NBD specification allows in a reply. */
 public enum NbdError {
     EPERM(1),
     EIO(5),
@@ -21,7 +21,7 @@ public enum NbdError {
         return number;
     }
 
-    /** How a volume's failure reads to a client. */
+    /** Maps a volume's error code to the error that the client receives. */
     public static NbdError of(ErrorCode code) {
         return switch (code) {
             case NO_SPACE -> ENOSPC;

@@ -6,8 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Builds the replies to one option: a run of messages with the same option code, ended by an
- * acknowledgement or an error.
+ * Builds the replies to one option: a sequence of messages that ends with an acknowledgement or an
+ * error.
  */
 public final class OptionReply {
 
@@ -49,7 +49,7 @@ public final class OptionReply {
         return with(ACK, new byte[0]).bytes();
     }
 
-    /** Adds a final error with a text for the user, cut to what the document allows. */
+    /** Adds a final error with a message, truncated to the length that the specification allows. */
     public byte[] refused(int error, String message) {
         return with(error, Text.encode(message)).bytes();
     }
@@ -58,7 +58,7 @@ public final class OptionReply {
         return out.toByteArray();
     }
 
-    /** How a failure of the directory reads to a client. */
+    /** Maps an error of the volume directory to an option error. */
     static int errorFor(ErrorCode code) {
         return switch (code) {
             case HELD, IN_USE, READ_ONLY, LOCKED -> ERR_POLICY;

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** What a handshake has asked the directory, and for which option. */
+/** The directory query that a handshake is waiting for, and the option that caused it. */
 sealed interface PendingQuery {
 
-    /** Nothing. */
+    /** No query is pending. */
     record None() implements PendingQuery {}
 
     /** All exports, for LIST. */

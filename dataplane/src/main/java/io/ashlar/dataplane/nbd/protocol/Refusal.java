@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 /**
- * Why a request is not carried out.
+ * The reason why a request is refused.
  *
- * @param error what the client is told
- * @param message for people
+ * @param error the error that the client receives
+ * @param message a human-readable description
  */
 public record Refusal(NbdError error, String message) {}

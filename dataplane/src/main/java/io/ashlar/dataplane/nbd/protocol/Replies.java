@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** The bytes of replies in the dialect of a session. Payloads of reads are added by the caller. */
+/** Encodes replies in the format that a session negotiated. The caller appends read payloads. */
 public final class Replies {
 
     /** NBD_REPLY_TYPE_*. */
@@ -21,10 +21,10 @@ public final class Replies {
     /** NBD_REPLY_FLAG_DONE. */
     public static final int DONE = 1;
 
-    /** The most descriptors in one block status; a client asks again for the rest. */
+    /** The most descriptors in one block status reply. A client requests the rest separately. */
     public static final int MAX_DESCRIPTORS = 8192;
 
-    /** Compact descriptors have 32 bits of length: the most in whole blocks. */
+    /** The longest run of whole blocks that fits the 32-bit length of a compact descriptor. */
     private static final long MAX_COMPACT_RUN = 0xfffff000L;
 
     private final Dialect dialect;
@@ -33,19 +33,21 @@ public final class Replies {
         this.dialect = dialect;
     }
 
-    /** What every reply begins with. */
+    /** Returns the magic number that starts every reply. */
     public byte[] magic() {
         return Arrays.copyOf(success(new RequestHeader(0, 0, 0, 0, 0)), Integer.BYTES);
     }
 
-    /** Success without a payload; as a simple reply to a read, the header before its data. */
+    /**
+     * Encodes a success without payload. With simple replies, this is also the header of read data.
+     */
     public byte[] success(RequestHeader request) {
         return dialect == Dialect.SIMPLE
                 ? simple(request, 0)
                 : chunk(request, DONE, NONE, 0, 0).array();
     }
 
-    /** Failure. */
+    /** Encodes an error reply. */
     public byte[] failure(RequestHeader request, NbdError error, String message) {
         if (dialect == Dialect.SIMPLE) {
             return simple(request, error.number());
@@ -58,17 +60,17 @@ public final class Replies {
                 .array();
     }
 
-    /** The header of a chunk with {@code bytes} of data, which follow, from {@code offset}. */
+    /** Encodes the header of a data chunk with {@code bytes} bytes at {@code offset}. */
     public byte[] data(RequestHeader request, int flags, long offset, int bytes) {
         return chunk(request, flags, OFFSET_DATA, 8L + bytes, 8).putLong(offset).array();
     }
 
-    /** A chunk that says that {@code bytes} from {@code offset} are zeros. */
+    /** Encodes a hole chunk: {@code bytes} zeros at {@code offset}. */
     public byte[] hole(RequestHeader request, int flags, long offset, int bytes) {
         return chunk(request, flags, OFFSET_HOLE, 12, 12).putLong(offset).putInt(bytes).array();
     }
 
-    /** The block status of a range in every context that was asked for: a chunk each. */
+    /** Encodes a block status reply, with one chunk for each context. */
     public byte[] status(RequestHeader request, List<ContextStatus> contexts) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         int left = contexts.size();
@@ -98,7 +100,7 @@ public final class Replies {
             } else {
                 long told = Math.min(length, MAX_COMPACT_RUN);
                 payload.putInt((int) told).putInt(context.flags(run));
-                left = told < length ? 0 : left - told; // nothing can follow a run cut short
+                left = told < length ? 0 : left - told; // a truncated run must be the last
             }
         }
         if (extended) {
@@ -118,7 +120,7 @@ public final class Replies {
                 .array();
     }
 
-    /** A chunk's header, in a buffer with {@code room} for what is added of its payload. */
+    /** Writes a chunk header into a buffer with {@code room} more bytes for its payload. */
     private ByteBuffer chunk(RequestHeader request, int flags, int type, long payload, int room) {
         ByteBuffer chunk = ByteBuffer.allocate(dialect.replyBytes() + room);
         if (dialect == Dialect.EXTENDED) {

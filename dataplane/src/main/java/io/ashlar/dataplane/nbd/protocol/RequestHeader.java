@@ -1,13 +1,14 @@
 package io.ashlar.dataplane.nbd.protocol;
 
 /**
- * A request as it came off the wire.
+ * A request header as received, before validation.
  *
- * @param flags command flags, 16 bits
- * @param type command number, 16 bits
- * @param cookie returned with the reply
- * @param offset bytes, unsigned
- * @param length bytes, unsigned; of the payload if there is one, else of the effect
+ * @param flags the command flags, 16 bits
+ * @param type the command number, 16 bits
+ * @param cookie the value to return with the reply
+ * @param offset in bytes, unsigned
+ * @param length in bytes, unsigned: the payload's length if there is one, otherwise that of the
+ *     affected range
  */
 public record RequestHeader(int flags, int type, long cookie, long offset, long length) {
 
@@ -20,8 +21,8 @@ public record RequestHeader(int flags, int type, long cookie, long offset, long 
     }
 
     /**
-     * Bytes that follow the header, unsigned. With extended headers the client has to say that
-     * there are some, but qemu (8.2 to 10.0 at least) does not when it writes.
+     * Returns the number of bytes after the header, unsigned. With extended headers a client must
+     * set PAYLOAD_LEN, but qemu (at least 8.2 to 10.0) omits it on writes.
      */
     public long payloadBytes(Dialect dialect) {
         boolean said = dialect == Dialect.EXTENDED && has(Command.PAYLOAD_LEN);

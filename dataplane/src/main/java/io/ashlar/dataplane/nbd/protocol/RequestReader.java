@@ -4,13 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Cuts the client's byte stream into requests. After each header its owner says, before it reads
- * on, what becomes of the payload: {@link #receive} into an array straight from the socket's
- * buffer, or {@link #skip}; nothing else is ever buffered but part of a header.
+ * Parses the client's byte stream into requests. After a header with a payload, the caller must
+ * either {@link #receive} the payload, which copies it directly from the socket's buffer into an
+ * array, or {@link #skip} it. The reader itself buffers only a partial header.
  */
 public final class RequestReader {
 
-    /** What the bytes so far amount to. */
+    /** The result of consuming input. */
     public enum Step {
         /** More bytes are needed. */
         STARVED,
@@ -18,7 +18,7 @@ public final class RequestReader {
         HEADER,
         /** The payload announced by {@link #receive} or {@link #skip} is complete. */
         PAYLOAD,
-        /** Not a request: the connection cannot be understood any more. */
+        /** The magic number is wrong, so the stream cannot be parsed any further. */
         BROKEN
     }
 
@@ -37,7 +37,9 @@ public final class RequestReader {
         this.partial = Unpooled.buffer(dialect.requestBytes(), dialect.requestBytes());
     }
 
-    /** Another that goes on from here; of a payload under way it skips the rest. */
+    /**
+     * Returns an independent reader at this position, which skips the rest of a partial payload.
+     */
     public RequestReader ahead() {
         RequestReader ahead = new RequestReader(dialect);
         ahead.partial.writeBytes(partial, 0, partial.writerIndex());
@@ -47,32 +49,32 @@ public final class RequestReader {
         return ahead;
     }
 
-    /** The header that was completed last. */
+    /** Returns the last complete header. */
     public RequestHeader header() {
         return header;
     }
 
-    /** The payload that was completed last; the caller may keep it. */
+    /** Returns the last complete payload, which the caller may keep. */
     public byte[] takePayload() {
         byte[] taken = target;
         target = NOTHING;
         return taken;
     }
 
-    /** The payload goes into this array, to its end. */
+    /** Reads the payload into this array until it is full. */
     public void receive(byte[] into) {
         target = into;
         received = 0;
         inPayload = true;
     }
 
-    /** The payload is dropped. */
+    /** Discards the payload. */
     public void skip(long bytes) {
         receive(NOTHING);
         toSkip = bytes;
     }
 
-    /** Whether a payload is awaited. */
+    /** Returns whether the reader is inside a payload. */
     public boolean inPayload() {
         return inPayload;
     }

@@ -4,8 +4,8 @@ import io.ashlar.common.block.Blocks;
 import java.util.Optional;
 
 /**
- * What the document calls an error in a request, in this order: unknown command or flag, misuse of
- * a payload, access, bounds, size.
+ * Validates requests against the NBD specification, in this order: unknown command or flag, misuse
+ * of a payload, access, bounds, size.
  */
 public final class RequestRules {
 
@@ -17,7 +17,7 @@ public final class RequestRules {
         this.session = session;
     }
 
-    /** Why a request is refused by a volume of this size; empty if it is not. */
+    /** Returns why a volume of this size refuses the request, or empty if it is valid. */
     public Optional<Refusal> check(RequestHeader request, long sizeBytes) {
         if (!Command.known(request.type())) {
             return refused(NbdError.EINVAL, "unknown command " + request.type());
@@ -58,7 +58,7 @@ public final class RequestRules {
         if (request.length() <= ExportReply.MAX_PAYLOAD) {
             return FINE;
         }
-        // The document grants EOVERFLOW to reads that could have been answered in several chunks.
+        // The specification allows EOVERFLOW only for reads with structured replies.
         return refused(
                 session.dialect() == Dialect.SIMPLE ? NbdError.EINVAL : NbdError.EOVERFLOW,
                 "a read of more than " + ExportReply.MAX_PAYLOAD + " bytes");
@@ -73,8 +73,8 @@ public final class RequestRules {
     }
 
     /**
-     * A range of zeros is one small record whatever its length, so it beats a write of as many
-     * bytes, unless it touches parts of blocks only, which have to be read and written either way.
+     * Checks FAST_ZERO. Zeroing whole blocks takes one small record, so it is faster than a write.
+     * A range without a whole block needs a read-modify-write either way.
      */
     private Optional<Refusal> fast(RequestHeader request) {
         if (!request.has(Command.FAST_ZERO)) {

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What client and server agreed on before transmission.
+ * The result of a handshake.
  *
- * @param export the export's name as the client gave it
- * @param dialect the form of messages
- * @param contexts the metadata contexts selected; their ids count from 1
+ * @param export the export name as the client sent it
+ * @param dialect the format of requests and replies
+ * @param contexts the selected metadata contexts, whose ids count from 1
  * @param access what the client may do
  */
 public record Session(String export, Dialect dialect, List<String> contexts, Access access) {
@@ -21,7 +21,7 @@ public record Session(String export, Dialect dialect, List<String> contexts, Acc
         contexts = List.copyOf(contexts);
     }
 
-    /** Whether there is any context. */
+    /** Returns whether any metadata context was selected. */
     public boolean blockStatus() {
         return !contexts.isEmpty();
     }

@@ -6,24 +6,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The payload of an extended BLOCK_STATUS.
+ * The payload of an extended BLOCK_STATUS request.
  *
- * @param length that the request means, in bytes
- * @param ids of the contexts wanted, none twice
+ * @param length the length of the queried range, in bytes
+ * @param ids the requested context ids, without duplicates
  */
 public record StatusPayload(long length, List<Integer> ids) {
 
     private static final int LENGTH_BYTES = 8;
     private static final int ID_BYTES = 4;
 
-    /** Whether a payload can be of so many bytes. */
+    /** Returns whether {@code bytes} is a valid payload length. */
     static boolean canHave(long bytes, int contexts) {
         return bytes > LENGTH_BYTES
                 && bytes <= LENGTH_BYTES + (long) ID_BYTES * contexts
                 && (bytes - LENGTH_BYTES) % ID_BYTES == 0;
     }
 
-    /** Empty if it names a context that was not negotiated, or one twice. */
+    /** Parses a payload. Returns empty if a context is repeated or was not negotiated. */
     public static Optional<StatusPayload> parse(byte[] payload, Session session) {
         ByteBuffer in = ByteBuffer.wrap(payload);
         long length = in.getLong();
@@ -38,7 +38,7 @@ public record StatusPayload(long length, List<Integer> ids) {
         return Optional.of(new StatusPayload(length, ids));
     }
 
-    /** The request that is meant. */
+    /** Returns the equivalent request without a payload. */
     public RequestHeader resolve(RequestHeader request) {
         int flags = request.flags() & ~Command.PAYLOAD_LEN;
         return new RequestHeader(flags, request.type(), request.cookie(), request.offset(), length);

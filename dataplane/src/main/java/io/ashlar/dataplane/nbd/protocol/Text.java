@@ -6,14 +6,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Strings as the document has them: UTF-8 without NUL, at most 4096 bytes. */
+/** Strings as the NBD specification defines them: UTF-8 without NUL, at most 4096 bytes. */
 public final class Text {
 
     public static final int MAX_BYTES = 4096;
 
     private Text() {}
 
-    /** Reads {@code length} bytes; empty, and the position undefined, if they are no string. */
+    /**
+     * Reads {@code length} bytes. If they are invalid, returns empty and leaves the position
+     * undefined.
+     */
     static Optional<String> decode(ByteBuffer in, int length) {
         if (length < 0 || length > MAX_BYTES || length > in.remaining()) {
             return Optional.empty();
@@ -28,7 +31,7 @@ public final class Text {
         }
     }
 
-    /** The bytes of a text for people, cut before the character that would exceed the limit. */
+    /** Encodes a message, truncated at a character boundary if it exceeds the limit. */
     static byte[] encode(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         if (bytes.length <= MAX_BYTES) {

@@ -1,10 +1,10 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** How a listener treats TLS; the names in the document are in brackets. */
+/** The TLS policy of a listener. The NBD specification's names are in parentheses. */
 public enum TlsMode {
     /** Plain connections only (NOTLS). */
     OFF,
-    /** The client chooses (SELECTIVETLS, no export insists). */
+    /** The client chooses (SELECTIVETLS, with no export that requires TLS). */
     OPTIONAL,
     /** No option but STARTTLS and ABORT is answered before TLS (FORCEDTLS). */
     REQUIRED

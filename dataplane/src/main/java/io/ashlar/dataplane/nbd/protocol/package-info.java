@@ -1,8 +1,9 @@
 /**
- * The NBD protocol without a connection: the bytes of options, requests and replies, the rules that
- * a request must meet, and the handshake as a state machine.
+ * The NBD protocol without I/O: the encoding of options, requests and replies, request validation,
+ * and the handshake state machine.
  *
- * <p>Nothing here knows a channel, a loop or a clock. The package above connects it to sockets.
+ * <p>Nothing here uses a channel, an event loop or a clock. The parent package connects it to
+ * sockets.
  */
 @NullMarked
 package io.ashlar.dataplane.nbd.protocol;

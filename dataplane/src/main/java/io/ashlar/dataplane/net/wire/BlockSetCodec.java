@@ -3,12 +3,12 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.block.BlockSet;
 
 /**
- * A set of blocks as runs of whole pages and single mixed pages, ascending, up to the end of the
- * body: eight bytes for a copy that is stale all over, forty a page at worst.
+ * Encodes a block set as runs of full pages and single partial pages, in ascending order, up to the
+ * end of the body. A completely stale mirror takes 8 bytes; the worst case is 40 bytes a page.
  */
 final class BlockSetCodec {
 
-    /** In one set: a default extent of 16 GiB. */
+    /** The most pages in one set: a default extent of 16 GiB. */
     static final int MAX_PAGES = 16384;
 
     private BlockSetCodec() {}
@@ -39,7 +39,7 @@ final class BlockSetCodec {
         return set;
     }
 
-    /** Where the next entry may begin. */
+    /** Validates an entry, and returns the lowest page at which the next one may start. */
     private static long checkOrder(int first, int run, long next) {
         long end = (long) first + Math.max(run, 1);
         if (first < next || run < 0 || run > MAX_PAGES || end > Integer.MAX_VALUE) {
@@ -68,7 +68,7 @@ final class BlockSetCodec {
         return (mask[0] | mask[1] | mask[2] | mask[3]) == 0;
     }
 
-    /** Joins whole pages that follow each other. */
+    /** Merges consecutive full pages into one entry. */
     private static final class Run {
 
         private final FrameWriter out;

@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads a body and takes the payload apart. Whoever reads past the end gets a {@link
- * BufferUnderflowException}; nothing is allocated for a count that the rest of the body cannot
- * hold.
+ * Reads the fields of a frame's body, and splits its payload. Reading past the end throws {@link
+ * BufferUnderflowException}. Counts are checked against the remaining body before anything is
+ * allocated.
  */
 public final class BodyReader {
 
@@ -58,7 +58,7 @@ public final class BodyReader {
         return values;
     }
 
-    /** A 32-bit count of things of at least {@code elementBytes} bytes each. */
+    /** Reads a 32-bit count of elements that take at least {@code elementBytes} bytes each. */
     int count(int elementBytes) {
         int count = body.getInt();
         need(count, elementBytes);
@@ -79,7 +79,7 @@ public final class BodyReader {
         return value == 1;
     }
 
-    /** Reserved bytes, which must be zero. */
+    /** Reads reserved bytes, which must be zero. */
     void zeros(int count) {
         for (int i = 0; i < count; i++) {
             if (body.get() != 0) {
@@ -96,16 +96,17 @@ public final class BodyReader {
         return body.hasRemaining();
     }
 
-    /** How many blocks of the payload no one has taken yet. */
+    /** Returns how many payload blocks have not been read yet. */
     int blocksLeft() {
         return (payload.length - taken) >>> Blocks.SHIFT;
     }
 
     /**
-     * The next blocks, verified against the checksums that stand here in the body. This is the one
-     * verification of a block on its way over a link: on the very array that is stored or returned.
+     * Returns the next blocks, verified against the checksums at the current position in the body.
+     * This is the only verification of a block on a link, and it covers the array that is then
+     * stored or returned.
      *
-     * @throws StorageException {@code CORRUPT} if one does not match
+     * @throws StorageException {@code CORRUPT} if a checksum does not match
      */
     Payload payload(int blocks) {
         need(blocks, Integer.BYTES);
@@ -131,7 +132,7 @@ public final class BodyReader {
         return result;
     }
 
-    /** Checks that body and payload were used up. */
+    /** Checks that the body and payload were read completely. */
     void end() {
         if (body.hasRemaining() || taken != payload.length) {
             throw new IllegalArgumentException(

@@ -12,12 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** Replies to forwarded client I/O to and from frames (wire.md, "Forwarding"). */
+/** Encodes and decodes the replies to forwarded client I/O (wire.md, "Forwarding"). */
 final class ForwardReplyCodec {
 
     private static final int RUN_BYTES = 16;
 
-    /** What one frame holds; a list of runs may always end early. */
+    /** The most runs in one frame. A block status reply may always be truncated. */
     private static final int MAX_RUNS = (1 << 20) / RUN_BYTES;
 
     private ForwardReplyCodec() {}
@@ -54,7 +54,10 @@ final class ForwardReplyCodec {
         return out;
     }
 
-    /** Who does not know of publications hears of none. */
+    /**
+     * Omits the publications of a volume that never had any, so that older servers can read the
+     * frame.
+     */
     private static void putOpened(FrameWriter out, ForwardReply.Opened opened) {
         out.i64(opened.sizeBytes()).i64(opened.losses()).u8(opened.untold() ? 1 : 0).zeros(7);
         Admission admission = opened.admission();

@@ -6,7 +6,7 @@ import io.ashlar.dataplane.message.ForwardRequest;
 import io.ashlar.dataplane.message.RaggedBytes;
 import io.ashlar.dataplane.message.ToHolder;
 
-/** Forwarded client I/O to and from frames (wire.md, "Forwarding"). */
+/** Encodes and decodes forwarded client requests (wire.md, "Forwarding"). */
 final class ForwardRequestCodec {
 
     private ForwardRequestCodec() {}
@@ -118,7 +118,7 @@ final class ForwardRequestCodec {
         return value;
     }
 
-    /** What is asked for must fit the frame that answers. */
+    /** Checks that the reply to a read fits in one frame. */
     private static int checkReadable(int length) {
         if (length < 1 || length > WireCodec.MAX_BLOCKS * Blocks.SIZE) {
             throw new IllegalArgumentException("a read of " + length + " bytes");

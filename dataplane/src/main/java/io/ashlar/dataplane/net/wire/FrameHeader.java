@@ -7,16 +7,16 @@ import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
 
 /**
- * The fixed head of every frame (wire.md, "Frame").
+ * The fixed-size header of every frame (wire.md, "Frame").
  *
- * @param type what follows
- * @param mirror the mirror concerned; 0 in the hello exchange
- * @param epoch of the session; 0 in the hello exchange
- * @param conn of the session; 0 in the hello exchange
- * @param id the request's id, or the seq of a change; 0 where there is neither
- * @param bodyBytes length of the body, at most {@link #MAX_BODY_BYTES}
- * @param payloadBytes length of the blocks after the body, at most {@link #MAX_PAYLOAD_BYTES}
- * @param bodyChecksum CRC32C of the body
+ * @param type the frame's type
+ * @param mirror the mirror id, or the volume id when forwarding; 0 in the hello exchange
+ * @param epoch the session's epoch; 0 in the hello exchange
+ * @param conn the session's number; 0 in the hello exchange
+ * @param id the request's id, or the seq of a change; 0 if there is neither
+ * @param bodyBytes the length of the body, at most {@link #MAX_BODY_BYTES}
+ * @param payloadBytes the length of the blocks after the body, at most {@link #MAX_PAYLOAD_BYTES}
+ * @param bodyChecksum the CRC32C of the body
  */
 public record FrameHeader(
         FrameType type,
@@ -30,10 +30,10 @@ public record FrameHeader(
 
     public static final int BYTES = 64;
 
-    /** "ASHW" as it stands in the stream. */
+    /** The bytes "ASHW", read as a little-endian integer. */
     static final int MAGIC = 0x57485341;
 
-    /** The kinds of a whole default extent, two bits a block, and some room. */
+    /** Fits the block status of a default extent at two bits a block, plus 4 KiB. */
     static final int MAX_BODY_BYTES = (1 << 20) + 4096;
 
     static final int MAX_PAYLOAD_BYTES = WireCodec.MAX_BLOCKS * Blocks.SIZE;
@@ -42,7 +42,9 @@ public record FrameHeader(
 
     static final FrameHeader NONE = new FrameHeader(FrameType.HELLO, 0, 0, 0, 0, 0, 0, 0);
 
-    /** Writes itself to the first {@link #BYTES} of {@code frame}; both are little-endian. */
+    /**
+     * Writes the header to the first {@link #BYTES} of {@code frame}, which must be little-endian.
+     */
     void put(ByteBuffer frame, int version) {
         frame.putInt(0, MAGIC)
                 .put(4, (byte) version)
@@ -59,13 +61,13 @@ public record FrameHeader(
                 .putInt(CHECKSUM_AT, Checksum.of(frame.slice(0, CHECKSUM_AT)));
     }
 
-    /** Whether a header that is not yet checked claims to be of a {@code REFUSAL}. */
+    /** Returns whether a header, not yet validated, has the type {@code REFUSAL}. */
     static boolean isRefusal(ByteBuffer head) {
         return (head.get(5) & 0xFF) == FrameType.REFUSAL.number();
     }
 
     /**
-     * Reads and checks a header, so that nothing is allocated or awaited on a corrupt one's word.
+     * Parses and validates a header, so that a corrupt length never causes an allocation or a wait.
      *
      * @throws StorageException {@code INVALID}, {@code WRONG_VERSION} or {@code CORRUPT}
      */

@@ -8,26 +8,26 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Cuts a byte stream into frames wherever the network split it. Bytes are copied once, from the
- * receive buffer to where they stay: a payload straight into the array that is handed up. Holds at
- * most one body and one payload. One thread.
+ * Reassembles frames from a byte stream that may be split anywhere. Each byte is copied once: a
+ * payload goes from the receive buffer directly into the array that is passed on. Holds at most one
+ * body and one payload. Not thread-safe.
  */
 public final class FrameReader {
 
-    /** Where frames go. */
+    /** Receives the frames. */
     public interface Sink {
 
         /**
-         * A header has come; throw to refuse the frame before anything is allocated for it.
+         * Checks a header before anything is allocated for its frame.
          *
-         * @throws StorageException to end the link
+         * @throws StorageException to refuse the frame and close the link
          */
         void admit(FrameHeader header);
 
-        /** A whole frame. {@code body} is valid during the call only. */
+        /** Handles a complete frame. {@code body} is valid only during the call. */
         void frame(FrameHeader header, BodyReader body);
 
-        /** Whether the rest of the stream is still wanted. */
+        /** Returns whether the reader should continue. */
         boolean reading();
     }
 
@@ -59,8 +59,8 @@ public final class FrameReader {
     }
 
     /**
-     * The version that all frames to come must have. The first may still be a {@code REFUSAL} of
-     * the hello exchange: the peer sent it before it had read the welcome, or in answer to it.
+     * Sets the version that later frames must have. The next frame may still be a {@code REFUSAL}
+     * in the hello's version, which the other side sent before or in answer to the {@code WELCOME}.
      */
     public void expect(int agreed) {
         version = agreed;
@@ -68,9 +68,9 @@ public final class FrameReader {
     }
 
     /**
-     * Takes all of {@code in}.
+     * Consumes {@code in} until it is empty or the sink stops reading.
      *
-     * @throws StorageException if the stream is not worth reading further
+     * @throws StorageException if the stream is invalid
      */
     public void read(ByteBuf in, Sink sink) {
         while (sink.reading() && step(in, sink)) {}

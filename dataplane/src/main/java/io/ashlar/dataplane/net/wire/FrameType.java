@@ -3,7 +3,7 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 
-/** What a frame is. The numbers are stable and never reused (wire.md). */
+/** The type of a frame. The numbers are stable and never reused (wire.md). */
 public enum FrameType {
     HELLO(0x01),
     WELCOME(0x02),
@@ -88,23 +88,23 @@ public enum FrameType {
         return number;
     }
 
-    /** Whether the connecting side sends it. */
+    /** Returns whether this is a request, which the connecting side sends. */
     public boolean isRequest() {
         return (number >= 0x10 && number < 0x40) || (forwards() && number < 0xC0);
     }
 
-    /** Whether the accepting side sends it. */
+    /** Returns whether this is a reply, which the accepting side sends. */
     public boolean isReply() {
         return (number >= 0x40 && number < 0x80) || (forwards() && number >= 0xC0);
     }
 
-    /** Whether it is of client I/O on its way to the holder of a lease. */
+    /** Returns whether this belongs to client I/O that is forwarded to a lease holder. */
     boolean forwards() {
         return number >= 0x80;
     }
 
     /**
-     * The type with this number.
+     * Returns the type with this number.
      *
      * @throws StorageException {@code INVALID} if there is none
      */

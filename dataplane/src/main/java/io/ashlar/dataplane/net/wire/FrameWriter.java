@@ -11,10 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Composes one frame after the other: head and body in a small array of its own, payloads by
- * reference until {@link #moveTo} copies both into the link's outgoing chunks. One thread.
+ * Builds one frame at a time. The header and body go into a small reusable array. Payloads are held
+ * by reference until {@link #moveTo} copies the frame into the link's send buffers. Not
+ * thread-safe.
  *
- * <p>Between {@link #begin} and {@link #seal} every method appends to the body.
+ * <p>Between {@link #begin} and {@link #seal}, each field method appends to the body.
  */
 public final class FrameWriter {
 
@@ -36,7 +37,7 @@ public final class FrameWriter {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** The version of the frames to come. */
+    /** Sets the version of later frames. */
     public void use(int agreed) {
         version = agreed;
     }
@@ -45,7 +46,7 @@ public final class FrameWriter {
         return version;
     }
 
-    /** Drops what was composed before and begins a frame. */
+    /** Discards the previous frame and starts a new one. */
     public void begin(FrameType type, long mirror, long epoch, long conn, long id) {
         if (frame.capacity() > USUAL_BYTES) {
             frame = allocate(USUAL_BYTES);
@@ -107,7 +108,7 @@ public final class FrameWriter {
         return this;
     }
 
-    /** A 16-bit length and UTF-8. */
+    /** Writes a 16-bit length and UTF-8 bytes. */
     FrameWriter text(String value, int maxBytes) {
         byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
         if (utf8.length > maxBytes) {
@@ -116,7 +117,10 @@ public final class FrameWriter {
         return u16(utf8.length).bytes(utf8);
     }
 
-    /** The checksums into the body, the blocks behind it. Nothing is computed here (P10). */
+    /**
+     * Appends the existing checksums to the body, and the blocks to the payload. Checksums are
+     * never recomputed here (protocol.md, P10).
+     */
     FrameWriter payload(Payload payload) {
         payloadBytes += payload.bytes().length;
         if (payloadBytes > FrameHeader.MAX_PAYLOAD_BYTES) {
@@ -131,22 +135,22 @@ public final class FrameWriter {
         return this;
     }
 
-    /** How many blocks of payload still fit into the frame. */
+    /** Returns how many more payload blocks fit into the frame. */
     int blocksLeft() {
         return (FrameHeader.MAX_PAYLOAD_BYTES - payloadBytes) / Blocks.SIZE;
     }
 
-    /** Of the frame that was begun last. */
+    /** Returns the type of the current frame. */
     public FrameType type() {
         return header.type();
     }
 
-    /** Length of the whole frame, before it is sealed. */
+    /** Returns the length of the whole frame. Valid only before it is sealed. */
     public int length() {
         return frame.position() + payloadBytes;
     }
 
-    /** Writes the header; from now on the frame only moves out. */
+    /** Writes the header. Afterwards, only {@link #moveTo} may be used on this frame. */
     public FrameWriter seal() {
         int bodyBytes = frame.position() - FrameHeader.BYTES;
         new FrameHeader(
@@ -165,7 +169,9 @@ public final class FrameWriter {
         return this;
     }
 
-    /** Moves on to {@code out} what it has room for; true once nothing is left. */
+    /**
+     * Copies as much of the frame as fits into {@code out}. Returns true once all of it is copied.
+     */
     public boolean moveTo(ByteBuf out) {
         int head = Math.min(frame.remaining(), out.writableBytes());
         out.writeBytes(frame.array(), frame.arrayOffset() + frame.position(), head);

@@ -6,35 +6,35 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 
 /**
- * What both sides say first (wire.md, "Hello").
+ * The first message of each side of a link (wire.md, "Hello").
  *
- * @param from who speaks
- * @param to whom it means to speak to
- * @param minVersion the lowest version of the format that it speaks
- * @param maxVersion the highest; in a {@code WELCOME} both are the version agreed on
- * @param role what the link is for
- * @param shard of the side that connected
+ * @param from the sender
+ * @param to the intended recipient
+ * @param minVersion the lowest wire version that the sender supports
+ * @param maxVersion the highest; in a {@code WELCOME}, both are the negotiated version
+ * @param role the purpose of the link
+ * @param shard the shard of the connecting side
  */
 public record Hello(
         Identity from, ServerId to, int minVersion, int maxVersion, int role, int shard) {
 
-    /** The version of the hello frames themselves, for ever. */
+    /** The version of the hello frames themselves, which never changes. */
     public static final int FRAME_VERSION = 1;
 
-    /** Longer bodies are refused before the hello is done. */
+    /** The longest body that is accepted during the hello exchange. */
     public static final int MAX_BYTES = 8192;
 
-    /** A link between data-plane servers. */
+    /** The role of a link between storage servers. */
     public static final int ROLE_PEER = 1;
 
     private static final int MAX_NAME_BYTES = 255;
 
-    /** Ours. */
+    /** Returns this server's hello, with all versions that it supports. */
     public static Hello of(Identity self, ServerId to, int shard) {
         return new Hello(self, to, WireCodec.OLDEST_VERSION, WireCodec.VERSION, ROLE_PEER, shard);
     }
 
-    /** The same with one version, the one agreed on. */
+    /** Returns a copy that names only the negotiated version. */
     public Hello agreed(int version) {
         return new Hello(from, to, version, version, role, shard);
     }
@@ -61,11 +61,11 @@ public record Hello(
     }
 
     /**
-     * The highest version that both sides speak, once everything else is as it must be.
+     * Validates a received hello, and returns the highest version that both sides support.
      *
-     * @param self who received this hello
+     * @param self the server that received it
      * @throws StorageException {@code WRONG_CLUSTER}, {@code NOT_FOUND} if it is meant for another
-     *     server, {@code WRONG_VERSION} or {@code INVALID}; the message is for the other side
+     *     server, {@code WRONG_VERSION} or {@code INVALID}; the message is sent to the other side
      */
     public int agree(Identity self) {
         if (!from.cluster().equals(self.cluster())) {

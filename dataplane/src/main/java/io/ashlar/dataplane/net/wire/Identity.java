@@ -4,10 +4,10 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 
 /**
- * Who speaks on a link.
+ * The identity of the process at one end of a link.
  *
- * @param cluster links between clusters are refused
- * @param server which server
- * @param nonce drawn when its process started: another nonce, another process
+ * @param cluster its cluster; links between clusters are refused
+ * @param server its server name
+ * @param nonce a random number chosen at start-up, which distinguishes processes of one server
  */
 public record Identity(ClusterId cluster, ServerId server, long nonce) {}

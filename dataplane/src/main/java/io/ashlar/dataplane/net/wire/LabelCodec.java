@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What a mirror is told about itself: labels and rosters. */
+/** Encodes a mirror's metadata: its label, clone lineage and in-sync set. */
 final class LabelCodec {
 
     static final int MAX_NAME_BYTES = 1024;

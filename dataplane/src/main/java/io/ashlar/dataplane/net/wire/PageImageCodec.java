@@ -3,7 +3,7 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.PageImage;
 
-/** The parts of pages: masks, kinds and images. */
+/** Encodes page images and block status arrays. */
 final class PageImageCodec {
 
     static final int MASK_WORDS = Blocks.PER_PAGE / Long.SIZE;
@@ -36,7 +36,9 @@ final class PageImageCodec {
         return new PageImage(page, indexes, seqs, kinds, body.payload(body.blocksLeft()));
     }
 
-    /** By block, and versions of one by seq, as far as that is known. */
+    /**
+     * Checks that entries ascend by block, and versions of one block by seq where that is known.
+     */
     private static void checkOrder(int[] indexes, byte[] kinds, long[] seqs) {
         for (int i = 1; i < indexes.length; i++) {
             boolean newer =
@@ -49,7 +51,7 @@ final class PageImageCodec {
         }
     }
 
-    /** Two bits a block, so that the survey of a whole extent fits one frame. */
+    /** Packs two bits a block, so that the block status of a whole extent fits in one frame. */
     static void putKinds(FrameWriter out, byte[] kinds) {
         if (kinds.length > WireCodec.MAX_SURVEY_BLOCKS) {
             throw new IllegalArgumentException("a survey of " + kinds.length + " blocks");

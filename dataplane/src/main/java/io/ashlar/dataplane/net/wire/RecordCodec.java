@@ -10,18 +10,18 @@ import io.ashlar.dataplane.journal.Position;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes, alone in a {@code WRITE} and many to a {@code TAIL}. */
+/** Encodes journal records: one in a {@code WRITE} frame, or many in a {@code TAIL} frame. */
 final class RecordCodec {
 
-    /** Beside the kinds of blocks: a snapshot, whose id follows. */
+    /** The record kind of a snapshot, whose id follows. Lower values are block kinds. */
     private static final int SNAPSHOT = 4;
 
-    /** Of a record without its seq, its checksums, or the id of a snapshot. */
+    /** The size of a record without its seq, checksums or snapshot id. */
     private static final int BYTES = 32;
 
     private RecordCodec() {}
 
-    /** All but the seq, which stands in the header or in front. */
+    /** Writes a record without its seq, which is in the header or precedes the record. */
     static void put(FrameWriter out, JournalRecord.Write record) {
         Change change = record.change();
         out.i64(record.position().epoch())
@@ -55,8 +55,8 @@ final class RecordCodec {
     }
 
     /**
-     * As many of the records as fit one frame, in order. A tail is by its contract a beginning of
-     * what was asked for, and whoever reads it asks again from where it ends.
+     * Writes as many records as fit in one frame, in order. A tail may be a prefix of the requested
+     * range; the reader then requests the rest.
      */
     static void putTail(FrameWriter out, List<JournalRecord.Write> records) {
         int count = fitting(out, records);

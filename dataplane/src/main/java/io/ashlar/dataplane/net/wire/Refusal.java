@@ -2,7 +2,7 @@ package io.ashlar.dataplane.net.wire;
 
 import io.ashlar.common.error.ErrorCode;
 
-/** Why a hello led nowhere; the last frame of a connection. */
+/** The reason why a hello was refused, sent as the last frame of a connection. */
 public record Refusal(ErrorCode code, String message) {
 
     public void encode(FrameWriter out) {

@@ -12,7 +12,7 @@ import io.ashlar.dataplane.message.FromMirror;
 import io.ashlar.dataplane.message.MirrorReply;
 import java.util.List;
 
-/** Replies to and from frames (wire.md, "Replies"). */
+/** Encodes and decodes the replies of mirrors (wire.md, "Replies"). */
 final class ReplyCodec {
 
     private static final int MAX_MESSAGE_CHARS = 1000;
@@ -133,7 +133,7 @@ final class ReplyCodec {
         return new MirrorReply.Corrupt(id, body.i64s(count), body.i64s(count));
     }
 
-    /** A code and a message, which is cut rather than refused. */
+    /** Writes an error code and a message, which is truncated if it is too long. */
     static void putFailure(FrameWriter out, ErrorCode code, String message) {
         String cut = message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS));
         out.u16(code.number()).text(cut, 4 * MAX_MESSAGE_CHARS);

@@ -17,7 +17,7 @@ import io.ashlar.dataplane.store.Roster;
 import java.util.List;
 import java.util.Optional;
 
-/** Requests to and from frames (wire.md, "Requests"). */
+/** Encodes and decodes the requests to mirrors (wire.md, "Requests"). */
 final class RequestCodec {
 
     private final FrameWriter out;
@@ -190,7 +190,7 @@ final class RequestCodec {
         return range;
     }
 
-    /** What is asked for must fit the frame that answers. */
+    /** Checks that the reply to a read fits in one frame. */
     private static BlockRange checkReadable(BlockRange range) {
         if (range.count() > WireCodec.MAX_BLOCKS) {
             throw new IllegalArgumentException("a read of " + range.count() + " blocks");

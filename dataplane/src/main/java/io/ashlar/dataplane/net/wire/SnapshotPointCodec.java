@@ -6,7 +6,7 @@ import io.ashlar.dataplane.journal.Position;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The places of snapshots: id, epoch and seq of each. */
+/** Encodes snapshot points ({@link Cut}): the snapshot id, epoch and seq of each. */
 final class SnapshotPointCodec {
 
     private static final int BYTES = 3 * Long.BYTES;
@@ -21,7 +21,7 @@ final class SnapshotPointCodec {
         return new Cut(new SnapshotId(body.i64()), new Position(body.i64(), body.i64()));
     }
 
-    /** How many, then each. */
+    /** Writes the count, then each snapshot point. */
     static void put(FrameWriter out, List<Cut> cuts) {
         out.i32(cuts.size());
         cuts.forEach(cut -> put(out, cut));

@@ -4,8 +4,8 @@ import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.message.RaggedBytes;
 
 /**
- * Bytes of any length: whole blocks are the payload, with their checksums; the bytes before and
- * after them stand in the body, which has one checksum for all of it.
+ * Encodes an unaligned byte range ({@link RaggedBytes}). Whole blocks form the payload, with their
+ * checksums. The partial blocks at both ends go into the body, which has its own checksum.
  */
 final class UnalignedBytesCodec {
 
@@ -25,7 +25,7 @@ final class UnalignedBytesCodec {
                 .payload(bytes.blocks());
     }
 
-    /** Bytes, and the flag that came with them. */
+    /** A decoded byte range with its flag. */
     record Flagged(RaggedBytes bytes, boolean flag) {}
 
     static Flagged take(BodyReader body) {

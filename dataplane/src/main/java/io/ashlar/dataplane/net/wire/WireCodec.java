@@ -15,33 +15,34 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Messages as the bytes of one frame each, and the limits of a frame. Links do not come through
- * here: they encode into their outgoing buffers with the same codecs.
+ * Encodes and decodes messages as single frames, and defines the wire versions and frame limits.
+ * Links encode directly into their send buffers; the methods that take or return byte arrays use
+ * the same codecs.
  */
 public final class WireCodec {
 
-    /** The newest version of the format: links between servers of this software have it. */
+    /** The newest wire version, which two servers of this release use. */
     public static final int VERSION = 5;
 
-    /** The oldest version that is spoken still; its messages have the same form in all. */
+    /** The oldest supported version. Its messages have the same encoding in all later versions. */
     static final int OLDEST_VERSION = 1;
 
-    /** From this version on links know {@code PING} and {@code PONG}. */
+    /** The first version with {@code PING} and {@code PONG}. */
     public static final int PING_VERSION = 2;
 
-    /** From this version on servers ask each other whose clients have left. */
+    /** The first version with roll calls, by which servers detect disconnected clients. */
     public static final int ROLL_CALL_VERSION = 3;
 
-    /** From this version on mirrors keep snapshots. */
+    /** The first version with snapshots. */
     public static final int SNAPSHOT_VERSION = 4;
 
-    /** From this version on a label says whether its volume is a clone. */
+    /** The first version whose mirror labels include the clone lineage. */
     static final int LINEAGE_VERSION = 5;
 
     /** The most blocks that one message carries or asks to read (1 MiB). */
     public static final int MAX_BLOCKS = 256;
 
-    /** The most blocks of one survey (a default extent, 16 GiB). */
+    /** The most blocks in one block status request (a default extent, 16 GiB). */
     public static final int MAX_SURVEY_BLOCKS = 1 << 22;
 
     /** The most pages that a block set on the wire may have (a default extent, 16 GiB). */
@@ -50,7 +51,7 @@ public final class WireCodec {
     private WireCodec() {}
 
     /**
-     * The frame of a request.
+     * Encodes a request as a frame.
      *
      * @throws IllegalArgumentException if it exceeds the limits of a frame
      */
@@ -61,7 +62,7 @@ public final class WireCodec {
     }
 
     /**
-     * The frame of a reply.
+     * Encodes a reply as a frame.
      *
      * @throws IllegalArgumentException if it exceeds the limits of a frame
      */
@@ -104,7 +105,7 @@ public final class WireCodec {
     }
 
     /**
-     * The request in exactly one frame.
+     * Decodes a request from exactly one frame.
      *
      * @throws StorageException {@code INVALID}, {@code CORRUPT} or {@code WRONG_VERSION}
      */
@@ -113,7 +114,7 @@ public final class WireCodec {
     }
 
     /**
-     * The reply in exactly one frame.
+     * Decodes a reply from exactly one frame.
      *
      * @throws StorageException {@code INVALID}, {@code CORRUPT} or {@code WRONG_VERSION}
      */
@@ -132,8 +133,8 @@ public final class WireCodec {
     }
 
     /**
-     * Decodes a frame to its end, and turns what a well-checksummed but impossible body provokes
-     * into a refusal.
+     * Decodes a whole frame. A body with a valid checksum but invalid content fails with {@code
+     * INVALID}.
      */
     public static <M> M decode(
             FrameHeader header, BodyReader body, BiFunction<FrameHeader, BodyReader, M> codec) {
