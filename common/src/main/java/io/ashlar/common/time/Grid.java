@@ -4,17 +4,20 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Has periodic timers fall together, on multiples of their period by the wall clock. The first to
- * wake finds the processor's caches cold, and the others do not. No pause gets longer by it, so a
- * clock that is wrong or jumps harms nothing.
+ * Aligns periodic timers to multiples of their period on the wall clock, so that they wake the CPU
+ * together. Alignment never lengthens a pause, so a wrong or jumping clock is harmless.
+ *
+ * @deprecated Ashlar no longer aligns its timers. This class remains for programs that were
+ *     compiled against it.
  */
+@Deprecated
 public final class Grid {
-    /** A timer that woke just before its point is not run a second time for it. */
+    /** A timer that fires less than 1/16 of a period early does not fire again for that tick. */
     private static final int SHORTEST_PART = 16;
 
     private Grid() {}
 
-    /** From now to the next point: more than zero, and at most the period. */
+    /** Returns the time until the next tick: more than zero, and at most the period. */
     public static long pauseNanos(long periodNanos) {
         return pauseNanos(periodNanos, Instant.EPOCH.until(Instant.now(), ChronoUnit.NANOS));
     }
