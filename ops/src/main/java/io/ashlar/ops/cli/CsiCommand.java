@@ -5,6 +5,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import io.ashlar.common.rpc.Rpc;
 import io.ashlar.ops.cli.session.Session;
+import io.ashlar.ops.csi.CsiCluster;
 import io.ashlar.ops.csi.Driver;
 import io.ashlar.ops.csi.Driver.Mode;
 import io.ashlar.ops.csi.Driver.Way;

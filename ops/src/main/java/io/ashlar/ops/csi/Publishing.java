@@ -2,13 +2,9 @@ package io.ashlar.ops.csi;
 
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
-import io.ashlar.common.id.PublishedName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
-import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
-import io.ashlar.metadata.api.Query;
-import io.ashlar.metadata.model.Publications.Publication;
+import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls.Done;
 import io.ashlar.ops.csi.message.ControllerCalls.Publish;
@@ -53,17 +49,8 @@ final class Publishing {
         return locks.run(
                 volume,
                 () -> {
-                    Publication made =
-                            cluster.submit(
-                                            new Command.PublishVolume(
-                                                    volume, node, readOnly, use.mode().manyNodes()),
-                                            Answer.Volume.class)
-                                    .view()
-                                    .volume()
-                                    .publications()
-                                    .of(node)
-                                    .orElseThrow();
-                    String export = new PublishedName(volume, made.number()).toString();
+                    String export =
+                            publication(volume).publish(node, readOnly, use.mode().manyNodes());
                     cluster.awaitServed(volume, export);
                     return new Published(Map.of(EXPORT, export));
                 });
@@ -75,7 +62,8 @@ final class Publishing {
                 volume,
                 () -> {
                     try {
-                        unpublish(volume, wanted.node());
+                        publication(volume).unpublish(wanted.node());
+                        cluster.awaitHeard(volume);
                     } catch (StorageException e) {
                         if (e.code() != ErrorCode.NOT_FOUND) {
                             throw e;
@@ -85,22 +73,7 @@ final class Publishing {
                 });
     }
 
-    /**
-     * Revokes the current publication by its number, so that a delayed command cannot revoke a
-     * newer publication to the same node.
-     */
-    private void unpublish(String volume, String node) {
-        long number =
-                cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class)
-                        .view()
-                        .volume()
-                        .publications()
-                        .of(node)
-                        .map(Publication::number)
-                        .orElse(0L);
-        if (number != 0 || node.isEmpty()) {
-            cluster.submit(new Command.UnpublishVolume(volume, node, number), Answer.Volume.class);
-        }
-        cluster.awaitHeard(volume);
+    private VolumePublication publication(String volume) {
+        return new VolumePublication(new ClusterRequests(cluster), volume);
     }
 }

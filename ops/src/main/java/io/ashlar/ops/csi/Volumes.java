@@ -10,13 +10,13 @@ import io.ashlar.common.id.SnapshotName;
 import io.ashlar.common.rpc.CallFailure;
 import io.ashlar.common.rpc.Status;
 import io.ashlar.metadata.api.Answer;
-import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.DeviceState;
 import io.ashlar.metadata.model.SnapshotRow;
 import io.ashlar.metadata.model.VolumeLimits;
 import io.ashlar.metadata.model.VolumePolicy;
 import io.ashlar.metadata.model.VolumeView;
+import io.ashlar.ops.action.VolumeCreation;
 import io.ashlar.ops.csi.message.Capability;
 import io.ashlar.ops.csi.message.ControllerCalls;
 import io.ashlar.ops.csi.message.ControllerCalls.Capacity;
@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 
 /** The Controller calls that create, clone, grow and delete volumes. */
 final class Volumes {
@@ -53,6 +52,7 @@ final class Volumes {
     private static final int DEFAULT_MIRRORS = 3;
 
     private final Cluster cluster;
+    private final VolumeCreation creation;
     private final Zones zones;
     private final MasterKeys keys;
     private final OperationLocks locks;
@@ -60,6 +60,7 @@ final class Volumes {
     Volumes(Cluster cluster, Zones zones, MasterKeys keys, OperationLocks locks) {
         this.zones = zones;
         this.cluster = cluster;
+        this.creation = new VolumeCreation(new ClusterRequests(cluster));
         this.keys = keys;
         this.locks = locks;
     }
@@ -175,18 +176,7 @@ final class Volumes {
             return copy(name, wanted.source().get(), wanted.range().orElse(ANY), policy);
         }
         long size = Sizes.of(wanted.range().orElse(ANY), least);
-        VolumeView made =
-                cluster.submit(
-                                new Command.CreateVolume(UUID.randomUUID(), name, size, 0, policy),
-                                Answer.Volume.class)
-                        .view();
-        if (!made.volume().policy().key().equals(policy.key())) {
-            cluster.submit(new Command.DeleteVolume(name, false), Answer.Done.class);
-            throw new CallFailure(
-                    Status.FAILED_PRECONDITION,
-                    "the metadata group runs a version without encrypted volumes: upgrade it");
-        }
-        return made;
+        return creation.create(name, size, 0, policy);
     }
 
     private VolumeView copy(String name, Source source, Range range, VolumePolicy policy) {
@@ -229,16 +219,7 @@ final class Volumes {
             throw Requests.invalid(
                     "'%s' is not encrypted, so its clone cannot be encrypted".formatted(from));
         }
-        return cluster.submit(
-                        new Command.CloneSnapshot(
-                                UUID.randomUUID(),
-                                from.volume(),
-                                from.snapshot(),
-                                name,
-                                size,
-                                policy),
-                        Answer.Volume.class)
-                .view();
+        return creation.createClone(from, name, size, policy);
     }
 
     private SnapshotRow taken(SnapshotName name) {

@@ -1,5 +1,6 @@
-package io.ashlar.ops.cli;
+package io.ashlar.ops.csi;
 
+import io.ashlar.common.api.Internal;
 import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.SnapshotName;
 import io.ashlar.metadata.api.Answer;
@@ -14,19 +15,19 @@ import io.ashlar.ops.action.VolumeGrowth;
 import io.ashlar.ops.action.VolumePublication;
 import io.ashlar.ops.attach.Addresses;
 import io.ashlar.ops.attach.Attachment;
-import io.ashlar.ops.csi.Cluster;
 import java.time.Duration;
 import java.util.List;
 
-/** What the commands do, for the CSI driver. */
-final class CsiCluster implements Cluster {
+/** Implements the driver's {@link Cluster} with a metadata client and the shared actions. */
+@Internal
+public final class CsiCluster implements Cluster {
 
-    /** The callers' own patience is about as long. */
+    /** About as long as the timeout of the Kubernetes sidecar that makes the call. */
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     private final MetadataClient metadata;
 
-    CsiCluster(MetadataClient metadata) {
+    public CsiCluster(MetadataClient metadata) {
         this.metadata = metadata;
     }
 
