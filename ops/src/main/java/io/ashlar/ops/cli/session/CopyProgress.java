@@ -2,52 +2,69 @@ package io.ashlar.ops.cli.session;
 
 import io.ashlar.ops.action.Progress;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
-/** Shows people how far a copy is, a few times a second, on one line. One thread. */
+/**
+ * Prints the progress of one copy. On a terminal it redraws one line four times a second.
+ * Elsewhere, as in a log file, it prints a new line every 30 s and one on completion. Not
+ * thread-safe.
+ */
 public final class CopyProgress implements Progress {
 
-    private static final long REDRAW_NANOS = Duration.ofMillis(250).toNanos();
+    private static final Duration REDRAW_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LINE_INTERVAL = Duration.ofSeconds(30);
 
-    private final boolean shown;
-    private final PrintWriter out;
-    private final long startNanos = System.nanoTime();
-    private long last = startNanos;
-    private boolean open;
+    private final PrintWriter err;
+    private final boolean terminal;
+    private final LongSupplier nanoTime;
+    private final long startNanos;
+    private long shownNanos;
+    private boolean lineOpen;
+    private boolean complete;
 
-    private CopyProgress(Session session, PrintWriter out) {
-        this.shown = session.format() == OutputFormat.TEXT;
-        this.out = out;
+    CopyProgress(PrintWriter err, boolean terminal, LongSupplier nanoTime) {
+        this.err = err;
+        this.terminal = terminal;
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
+        this.shownNanos = startNanos;
     }
 
-    public static Progress of(Session session, PrintWriter out) {
-        return new CopyProgress(session, out);
+    /** Returns a display on standard error, which stays silent if the output format is JSON. */
+    public static Progress of(Session session, PrintWriter err) {
+        return new CopyProgress(
+                session.format() == OutputFormat.TEXT ? err : new PrintWriter(Writer.nullWriter()),
+                Terminal.isErrorTerminal(),
+                System::nanoTime);
     }
 
-    /**
-     * So much is done.
-     *
-     * @param fraction from 0 to 1
-     * @param bytes in all
-     */
     @Override
     public void show(double fraction, long bytes) {
-        long now = System.nanoTime();
-        if (shown && (fraction == 1 || now - last > REDRAW_NANOS)) {
-            last = now;
-            String line = ProgressLine.of(fraction, bytes, Duration.ofNanos(now - startNanos));
-            out.print("\r" + line);
-            out.flush();
-            open = true;
+        long now = nanoTime.getAsLong();
+        Duration interval = terminal ? REDRAW_INTERVAL : LINE_INTERVAL;
+        if (complete || (fraction < 1 && now - shownNanos <= interval.toNanos())) {
+            return;
         }
+        shownNanos = now;
+        complete = fraction >= 1;
+        String line = ProgressLine.of(fraction, bytes, Duration.ofNanos(now - startNanos));
+        if (terminal) {
+            err.print("\r" + line);
+            lineOpen = true;
+        } else {
+            err.println(line);
+        }
+        err.flush();
     }
 
-    /** What is printed next gets a line of its own. */
     @Override
     public void end() {
-        if (open) {
-            out.println();
-            open = false;
+        if (lineOpen) {
+            err.println();
+            err.flush();
+            lineOpen = false;
         }
     }
 }

@@ -30,6 +30,18 @@ public final class Terminal {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }
 
+    /** Returns whether standard error is a terminal, which {@link Console} cannot tell. */
+    static boolean isErrorTerminal() {
+        try {
+            String target = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
+            return target.startsWith("/dev/pts/")
+                    || target.startsWith("/dev/tty")
+                    || target.equals("/dev/console");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /**
      * Whether somebody typed the command at a terminal. A shell that people type at gives each
      * command a process group of its own; one that runs a script does not, at a terminal either. A
