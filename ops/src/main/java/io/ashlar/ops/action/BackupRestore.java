@@ -106,7 +106,7 @@ public final class BackupRestore {
         if (existing.volume().sizeBytes() < backup.size()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "the backup is of %s, volume '%s' has %s: grow it first, or restore to a new one"
+                    "the backup needs %s, but volume '%s' has %s: grow it first, or restore to a new one"
                             .formatted(
                                     new ByteSize(backup.size()),
                                     name,

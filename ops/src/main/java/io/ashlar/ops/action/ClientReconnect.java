@@ -36,7 +36,7 @@ public final class ClientReconnect {
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
-                        "clients of volume '%s' at %s stay connected as they are: no word from there within %d s; an older version does not know of this"
+                        "clients of volume '%s' at %s were not disconnected: no confirmation within %d s; servers of an older version do not support this"
                                 .formatted(volume, wanted.awaited(), TIMEOUT.toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -30,7 +30,7 @@ final class CoordinatorRefresh {
             if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
                 throw new StorageException(
                         ErrorCode.UNAVAILABLE,
-                        "volume '%s' is changed, but its coordinator on server '%s' has not followed after %d s: is it well?"
+                        "volume '%s' was changed, but its coordinator on server '%s' has not applied the change after %d s: check that the server is healthy"
                                 .formatted(
                                         now.volume().name(),
                                         now.volume().lease().holder().orElseThrow().server(),

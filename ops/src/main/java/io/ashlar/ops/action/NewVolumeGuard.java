@@ -52,6 +52,6 @@ final class NewVolumeGuard {
     }
 
     private String leftover() {
-        return "volume '%s' is restored in part: delete it".formatted(name);
+        return "volume '%s' is only partly restored: delete it".formatted(name);
     }
 }

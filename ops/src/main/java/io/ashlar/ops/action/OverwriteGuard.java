@@ -132,7 +132,7 @@ public final class OverwriteGuard {
     public StorageException partial(Throwable cause, String done, Optional<SnapshotName> saved) {
         return PartialFailure.failure(
                 cause,
-                "volume '%s' is %s in part: try again".formatted(volume, done)
+                "volume '%s' is only partly %s: try again".formatted(volume, done)
                         + saved.map(name -> ", or revert to '" + name + "'").orElse(""));
     }
 }

@@ -158,7 +158,7 @@ public final class SnapshotCreation {
                 .lease()
                 .holder()
                 .map(h ->
-                        "is server '%s' well, which coordinates the volume, and is no device full?"
+                        "check that its coordinator, server '%s', is healthy and that no device is full"
                                 .formatted(h.server()))
                 .orElseGet(() ->
                         "no server coordinates the volume, see 'ashlar explain %s'"
@@ -173,7 +173,7 @@ public final class SnapshotCreation {
             }
             return "none is kept";
         } catch (StorageException e) {
-            return "and the metadata group went silent: look what 'ashlar snapshot list' says";
+            return "the metadata group then stopped answering: check 'ashlar snapshot " + "list'";
         }
     }
 

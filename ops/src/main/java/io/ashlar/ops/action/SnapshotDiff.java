@@ -62,8 +62,7 @@ public final class SnapshotDiff {
                 .orElseThrow(() ->
                         new StorageException(
                                 ErrorCode.INVALID,
-                                "'%s' is no mark of this cluster, or a part of one"
-                                        .formatted(text)));
+                                "'%s' is not a complete mark of this cluster".formatted(text)));
     }
 
     private static SnapshotRow earlier(String name, SnapshotSource later) {
@@ -71,7 +70,7 @@ public final class SnapshotDiff {
         if (!parsed.volume().equals(later.volume().volume().name())) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'" + name + "' and '" + later.name() + "' differ in volume");
+                    "'" + name + "' and '" + later.name() + "' belong to different volumes");
         }
         return VolumeExports.taken(later.volume(), parsed);
     }
@@ -79,7 +78,8 @@ public final class SnapshotDiff {
     private static void checkOrder(String from, SnapshotMark since, SnapshotSource later) {
         if (!since.volume().equals(later.volume().volume().id())) {
             throw new StorageException(
-                    ErrorCode.INVALID, "the mark is of another volume than '" + later.name() + "'");
+                    ErrorCode.INVALID,
+                    "the mark belongs to another volume than '" + later.name() + "'");
         }
         SnapshotMark to = SnapshotMark.of(later.snapshot());
         for (int i = 0; i < to.places().size(); i++) {

@@ -38,7 +38,7 @@ public final class SnapshotSchedules {
             return LocalTime.parse(text);
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no time of day; write for example 02:30", e);
+                    "'" + text + "' is not a time of day; write for example 02:30", e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class SnapshotSchedules {
         if (found.isEmpty()) {
             throw new StorageException(
                     ErrorCode.NOT_FOUND,
-                    "no schedule%s of %s alone: see 'ashlar snapshot schedules'"
+                    "no schedule%s has exactly %s: see 'ashlar snapshot schedules'"
                             .formatted(
                                     every.map(period -> " every " + period).orElse(""),
                                     String.join(",", volumes)));

@@ -62,7 +62,7 @@ public final class TableFiles {
         if (!unchanged) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "%s says which mirrors were in sync when it was written. Has no server run since, say --unchanged; else let the devices tell with 'ashlar metadata rebuild'"
+                    "%s records which mirrors were in sync when it was written. If no server has run since, add --unchanged; otherwise rebuild the tables from the devices with 'ashlar metadata rebuild'"
                             .formatted(file));
         }
         FirstPeer.make(peer, Instant.now(), to -> TableText.read(file, to));

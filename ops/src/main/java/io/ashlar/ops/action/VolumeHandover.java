@@ -62,7 +62,7 @@ public final class VolumeHandover {
         }
         throw new StorageException(
                 ErrorCode.UNAVAILABLE,
-                "volume '%s' was not handed over within %d s: is server '%s' well?"
+                "volume '%s' was not handed over within %d s: check that server '%s' is healthy"
                         .formatted(volume, TIMEOUT.toSeconds(), wanted.from()));
     }
 

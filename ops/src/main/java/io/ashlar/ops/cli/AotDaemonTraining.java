@@ -69,11 +69,11 @@ final class AotDaemonTraining {
             if (awaitReady(ready, daemon)) {
                 scrape();
             } else {
-                err.println("ashlar: the training goes without a start of '" + role + "'");
+                err.println("ashlar: training continues without the daemon '" + role + "'");
             }
             daemon.interrupt();
             if (!daemon.join(TIMEOUT)) {
-                err.println("ashlar: the training's '" + role + "' does not end");
+                err.println("ashlar: the training daemon '" + role + "' did not stop");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -106,7 +106,7 @@ final class AotDaemonTraining {
                 byte[] _ = page.readAllBytes();
             }
         } catch (IOException e) {
-            err.println("ashlar: the training goes without a scrape: " + Reason.of(e));
+            err.println("ashlar: training continues without a metrics scrape: " + Reason.of(e));
         }
     }
 }

@@ -92,13 +92,13 @@ public final class Ashlar {
             System.exit(ExitCode.USAGE);
         } catch (UnsatisfiedLinkError e) {
             err.println(
-                    "ashlar: cannot load native code: if programs must not run from the temporary"
-                            + " directory (noexec), name another in TMPDIR; "
+                    "ashlar: cannot load native code: if the temporary directory is "
+                            + "mounted noexec, set TMPDIR to another one; "
                             + e.getMessage());
             System.exit(ExitCode.SOFTWARE);
         } catch (Error e) {
             // Other threads would keep the rest of a daemon alive, and nobody would start it anew.
-            err.println("ashlar: internal error, please report it with what follows");
+            err.println("ashlar: internal error, please report it with this stack trace");
             e.printStackTrace(err);
             System.exit(ExitCode.SOFTWARE);
         }
@@ -208,7 +208,10 @@ public final class Ashlar {
             scope = ScopeType.INHERIT,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "The metadata group; else from " + Session.GROUP_VARIABLE + ".")
+            description =
+                    "The addresses of the metadata peers (default: from "
+                            + Session.GROUP_VARIABLE
+                            + ").")
     void metadata(List<HostPort> peers) {
         session.group(peers);
     }
@@ -218,10 +221,10 @@ public final class Ashlar {
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
             description =
-                    "cert.pem, key.pem, ca.pem[, client-ca.pem]: TLS between all daemons; else from"
-                            + " "
+                    "A directory with cert.pem, key.pem, ca.pem and optionally "
+                            + "client-ca.pem. Enables TLS for all cluster traffic (default: from "
                             + TLS_VARIABLE
-                            + ".")
+                            + ").")
     void tls(Path directory) {
         session.tls(directory);
     }
@@ -230,7 +233,7 @@ public final class Ashlar {
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORMAT",
-            description = "text or json.")
+            description = "The output format: text or json (default: text).")
     void output(OutputFormat format) {
         session.format(format);
     }

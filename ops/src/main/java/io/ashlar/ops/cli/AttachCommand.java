@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "attach",
         description =
-                "Makes a volume a disk of this machine and keeps it attached until 'detach'; Linux"
-                        + " with nbd.ko, root.")
+                "Attaches a volume as a block device, and keeps it connected until "
+                        + "'detach'. Needs root and the Linux nbd module.")
 final class AttachCommand implements Runnable {
 
     private final Session session;
@@ -37,24 +37,24 @@ final class AttachCommand implements Runnable {
             required = true,
             paramLabel = "/dev/nbdN",
             description =
-                    "Where it appears. If the volume is attached there already, this process keeps"
-                            + " it so.")
+                    "The block device. If the volume is already attached there, this "
+                            + "process takes over the attachment.")
     private NbdDevice device = new NbdDevice(0);
 
     @Option(
             names = "--server",
             split = ",",
             paramLabel = "HOST:PORT",
-            description =
-                    "Servers to attach to, tried in turn; else those that the metadata group"
-                            + " knows.")
+            description = "The NBD addresses to try, in order (default: all live servers).")
     private List<HostPort> servers = new ArrayList<>();
 
     @Option(
             names = "--connections",
             defaultValue = "1",
             paramLabel = "N",
-            description = "To the server, 1 to 16 (${DEFAULT-VALUE}).")
+            description =
+                    "The number of connections to the server, 1 to 16 (default: "
+                            + "${DEFAULT-VALUE}).")
     private int connections;
 
     @Option(
@@ -62,8 +62,8 @@ final class AttachCommand implements Runnable {
             defaultValue = "5",
             paramLabel = "SECONDS",
             description =
-                    "After this long without an answer, a request is sent again over another"
-                            + " connection; 5 or more (${DEFAULT-VALUE}).")
+                    "The time after which an unanswered request is resent on another "
+                            + "connection; at least 5 (default: ${DEFAULT-VALUE}).")
     private int timeout;
 
     @Option(
@@ -71,8 +71,8 @@ final class AttachCommand implements Runnable {
             defaultValue = "300",
             paramLabel = "SECONDS",
             description =
-                    "How long the disk waits for a server before its requests fail"
-                            + " (${DEFAULT-VALUE}).")
+                    "How long the device waits for a server before it fails requests "
+                            + "(default: ${DEFAULT-VALUE}).")
     private int deadTimeout;
 
     AttachCommand(Session session) {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
 /** {@code ashlar backup ...}. */
 @Command(
         name = "backup",
-        description = "Saves volumes outside the cluster: each time only what changed.")
+        description = "Manages incremental backups of volumes in a directory or an S3 bucket.")
 final class BackupCommands {
     private final Session session;
     private final PrintWriter err;
@@ -79,7 +79,8 @@ final class BackupCommands {
     @Command(
             name = "create",
             description =
-                    "Saves a snapshot, or a volume as it is now: then a snapshot is taken for it, and deleted afterwards.")
+                    "Backs up a snapshot, or a volume's current content by way of a "
+                            + "temporary snapshot.")
     void create(
             @Parameters(paramLabel = "VOLUME[@NAME]") String target,
             @Option(
@@ -151,7 +152,7 @@ final class BackupCommands {
                             names = "--to",
                             paramLabel = "VOLUME",
                             description =
-                                    "The volume to write; by default it has the name of the saved one.")
+                                    "The volume to write (default: the name of the backed-up volume).")
                     Optional<String> to,
             @Option(
                             names = "--to-file",
@@ -174,7 +175,7 @@ final class BackupCommands {
                             defaultValue = "3",
                             paramLabel = "N",
                             description =
-                                    "The number of mirrors of a new volume (${DEFAULT-VALUE}).")
+                                    "The number of mirrors of a new volume (default: ${DEFAULT-VALUE}).")
                     int mirrors,
             @Option(
                             names = "--master-key",
@@ -331,7 +332,7 @@ final class BackupCommands {
             @Option(
                             names = "--unfinished",
                             description =
-                                    "Deletes instead what interrupted backups of VOLUME have sent.")
+                                    "Deletes the data of VOLUME's interrupted backups instead.")
                     boolean unfinished,
             @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes,
             @Mixin StoreOptions store) {
@@ -360,7 +361,8 @@ final class BackupCommands {
     @Command(
             name = "tables",
             description =
-                    "Writes the newest export of the mapping tables that a scheduled backup stored to a file.")
+                    "Fetches the newest export of the mapping tables that a scheduled "
+                            + "backup stored.")
     void tables(
             @Parameters(paramLabel = "FILE") Path file,
             @Option(

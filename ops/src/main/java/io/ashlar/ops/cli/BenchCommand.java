@@ -22,7 +22,9 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar bench}: a short standard load, made by fio over NBD. */
 @Command(
         name = "bench",
-        description = "Puts a short load on a volume; reads only, unless told to write.")
+        description =
+                "Runs a short fio benchmark on a volume. It only reads unless "
+                        + "--write is given.")
 final class BenchCommand implements Runnable {
 
     private static final Tool FIO = new Tool("fio", "fio").endingWithUs();
@@ -45,14 +47,16 @@ final class BenchCommand implements Runnable {
     @Parameters(paramLabel = "VOLUME")
     private String volume = "";
 
-    @Option(names = "--write", description = "Also writes: what the volume holds is LOST.")
+    @Option(
+            names = "--write",
+            description = "Also runs the write tests. The volume's content is LOST.")
     private boolean write;
 
     @Option(
             names = "--seconds",
             defaultValue = "3",
             paramLabel = "N",
-            description = "How long each load runs (${DEFAULT-VALUE}).")
+            description = "The duration of each test (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
     BenchCommand(Session session, PrintWriter progress) {

@@ -12,7 +12,9 @@ import picocli.CommandLine.Spec;
 /** {@code ashlar completion}: what a shell needs to complete our commands and options. */
 @Command(
         name = "completion",
-        description = "Prints shell completion; load it with 'source <(ashlar completion bash)'.")
+        description =
+                "Prints a shell completion script. Load it with 'source <(ashlar "
+                        + "completion bash)'.")
 final class CompletionCommand implements Runnable {
 
     /** Those that the script knows; it finds out itself in which it runs. */

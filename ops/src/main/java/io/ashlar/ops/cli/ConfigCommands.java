@@ -29,12 +29,12 @@ import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 /** {@code ashlar config ...}: files of options for what runs for long. */
-@Command(name = "config", description = "Checks, shows and writes the files that --config names.")
+@Command(name = "config", description = "Generates and checks configuration files for --config.")
 final class ConfigCommands {
 
     private static final Pattern WRAP = Pattern.compile("(.{1,98})(?: |$)");
 
-    private static final Pattern DEFAULT = Pattern.compile("\\((\\d\\w*)[;)]");
+    private static final Pattern DEFAULT = Pattern.compile("\\(default: (\\d\\w*|on)\\)");
 
     private final Session session;
 
@@ -47,15 +47,16 @@ final class ConfigCommands {
     @Command(
             name = "init",
             description = {
-                "Writes the files of this machine: a metadata peer, a server and the command line.",
-                "For a cluster of machines that each run a peer and a server, and for more servers."
+                "Writes this machine's configuration files: for a metadata peer, a "
+                        + "server and the command line.",
+                "A machine that is not listed in --peers gets a server but no " + "metadata peer."
             })
     void init(
             @Option(
                             names = "--address",
                             required = true,
                             paramLabel = "HOST",
-                            description = "Where the others reach this machine.")
+                            description = "The address at which the other machines reach this one.")
                     String address,
             @Option(
                             names = "--peers",
@@ -63,40 +64,43 @@ final class ConfigCommands {
                             split = ",",
                             paramLabel = "HOST",
                             description =
-                                    "The machines with a metadata peer; the same list everywhere.")
+                                    "The machines that run a metadata peer. Use the same list on every "
+                                            + "machine.")
                     List<String> peers,
             @Option(
                             names = "--name",
                             paramLabel = "NAME",
-                            description = "Of the server; else s1, s2... by the place in --peers.")
+                            description =
+                                    "The server's name (default: s1, s2 and so on, by position in --peers).")
                     Optional<String> name,
             @Option(
                             names = "--device",
                             paramLabel = "DIR",
                             description =
-                                    "A disk for blocks; may be given several times. Else"
-                                            + " /var/lib/ashlar/server has all.")
+                                    "A directory on a disk that stores volume data. Repeatable "
+                                            + "(default: one in /var/lib/ashlar/server).")
                     Optional<List<Path>> devices,
             @Option(
                             names = "--trusted-network",
                             description =
-                                    "Without --tls: whoever reaches this machine may read and"
-                                            + " delete everything.")
+                                    "Allows a setup without --tls. Anyone who can reach this machine "
+                                            + "can then read and delete all data.")
                     boolean trusted,
             @Option(
                             names = "--to",
                             defaultValue = "/etc/ashlar",
                             paramLabel = "DIR",
-                            description = "Where the files are written (${DEFAULT-VALUE}).")
+                            description =
+                                    "The directory for the files (default: ${DEFAULT-VALUE}).")
                     Path directory) {
         Optional<String> tls = session.tls().map(TlsFiles::toString);
         if (tls.isEmpty() && !trusted) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "without TLS whoever reaches "
+                    "without TLS, anyone who can reach "
                             + address
-                            + " can read and delete everything: add --tls DIR, or"
-                            + " --trusted-network if nobody else does");
+                            + " can read and delete all data: add --tls DIR, or --trusted-network"
+                            + " if the network is private");
         }
         HostConfigFiles files =
                 new HostConfigFiles(address, peers, name, devices.orElse(List.of()), tls);
@@ -105,14 +109,18 @@ final class ConfigCommands {
 
     @Command(
             name = "check",
-            description = "Names every line of a file that is wrong; exit code 1 if there is one.")
+            description =
+                    "Reports every invalid line of a configuration file. The exit code "
+                            + "is 1 if there is one.")
     int check(
             @Parameters(paramLabel = "FILE") Path path,
             @Option(
                             names = "--for",
                             paramLabel = "COMMAND",
                             description =
-                                    "server, metadata, runner or attach; else the one that the file's name begins with, or that knows most of its options.")
+                                    "The command that reads the file: server, metadata, runner or "
+                                            + "attach (default: guessed from the file's name, or else from its "
+                                            + "options).")
                     Optional<String> wanted) {
         CommandLine root = spec.root().commandLine();
         OptionsFile file = OptionsFile.read(path);
@@ -143,14 +151,16 @@ final class ConfigCommands {
 
     @Command(
             name = "example",
-            description = "Prints a file with all options of server, metadata, runner or attach.")
+            description =
+                    "Prints an example file with all options of server, metadata, "
+                            + "runner or attach.")
     void example(@Parameters(paramLabel = "COMMAND") String command) {
         List<String> lines = new ArrayList<>();
         lines.add(
                 "# Options of 'ashlar "
                         + requireConfigurable(command)
                         + "', read by '--config FILE'.");
-        lines.add("# A line is NAME = VALUE; what follows a # is a comment.");
+        lines.add("# Each line is NAME = VALUE. A # starts a comment.");
         for (OptionSpec option : inOrder(options(command))) {
             if (OptionsFile.allowedInFile(option)) {
                 lines.add("");
@@ -199,7 +209,10 @@ final class ConfigCommands {
         if (!commands().contains(command)) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'" + command + "' takes no file; one of " + String.join(", ", commands()));
+                    "'"
+                            + command
+                            + "' takes no configuration file; use one of "
+                            + String.join(", ", commands()));
         }
         return command;
     }

@@ -15,7 +15,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code ashlar console}: a process of its own, so that no daemon opens a door for browsers. */
-@Command(name = "console", description = "Shows the cluster on a web page, which changes nothing.")
+@Command(
+        name = "console",
+        description = "Serves a read-only web page with the state of the cluster.")
 final class ConsoleCommand implements Runnable {
 
     private final Session session;
@@ -24,20 +26,20 @@ final class ConsoleCommand implements Runnable {
             names = "--listen",
             paramLabel = "HOST:PORT",
             defaultValue = "127.0.0.1:10880",
-            description = "Where browsers connect (${DEFAULT-VALUE}).")
+            description = "The HTTP address to listen on (default: ${DEFAULT-VALUE}).")
     private Optional<HostPort> listen = Optional.empty();
 
     @Option(
             names = "--trusted-network",
             description =
-                    "With --listen beyond this machine: whoever reaches it may see all of the page,"
-                            + " in plain text.")
+                    "Allows a --listen address other than loopback. The page has no "
+                            + "authentication or encryption.")
     private boolean trusted;
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Written when the console answers.")
+            description = "A file to write once the console accepts connections.")
     private Optional<Path> readyFile = Optional.empty();
 
     ConsoleCommand(Session session) {
@@ -50,7 +52,7 @@ final class ConsoleCommand implements Runnable {
         if (!address.isLoopback() && !trusted) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "whoever reaches %s would see the cluster: add --trusted-network if all may, or listen on 127.0.0.1 and come through 'ssh -L'"
+                    "anyone who can reach %s would see the cluster's state: add --trusted-network to allow that, or listen on 127.0.0.1 and connect through 'ssh -L'"
                             .formatted(address));
         }
         GroupWatch peers = new GroupWatch(new MetadataGroup(session.group(), session.tls()));

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** {@code ashlar csi}: gives volumes to Kubernetes. */
 @Command(
         name = "csi",
-        description = "Gives volumes to Kubernetes: a driver for the Container Storage Interface.")
+        description = "Runs the Container Storage Interface (CSI) driver for Kubernetes.")
 final class CsiCommand implements Runnable {
 
     private static final String SCHEME = "unix://";
@@ -31,7 +31,7 @@ final class CsiCommand implements Runnable {
             required = true,
             defaultValue = "${CSI_ENDPOINT}",
             paramLabel = "unix://PATH",
-            description = "The socket where it answers; else from CSI_ENDPOINT.")
+            description = "The Unix socket to listen on (default: from CSI_ENDPOINT).")
     private String endpoint = "";
 
     @Option(
@@ -39,26 +39,32 @@ final class CsiCommand implements Runnable {
             paramLabel = "MODE",
             defaultValue = "all",
             description =
-                    "controller: makes and deletes volumes. node: attaches and mounts them on this"
-                            + " machine, as root. all: both (${DEFAULT-VALUE}).")
+                    "The CSI services to run. 'controller' creates and deletes volumes,"
+                            + " 'node' attaches and mounts them on this machine and needs root, "
+                            + "and 'all' does both (default: ${DEFAULT-VALUE}).")
     private Mode mode = Mode.ALL;
 
     @Option(
             names = "--node",
             paramLabel = "NAME",
-            description = "This machine's name, unique in the cluster; for the node part.")
+            description =
+                    "This node's name, unique in the cluster. Required in modes 'node' "
+                            + "and 'all'.")
     private Optional<String> node = Optional.empty();
 
     @Option(
             names = "--topology",
-            description = "Keeps pods in the zones that have servers; for all parts or none.")
+            description =
+                    "Restricts pods to zones that have Ashlar servers. Set it on the "
+                            + "controller and all nodes, or on none.")
     private boolean topology;
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
             description =
-                    "This machine's, with --topology; else that of the server named as --node.")
+                    "This node's zone, with --topology (default: the zone of the server"
+                            + " with the same name as --node).")
     private Optional<String> zone = Optional.empty();
 
     @Option(
@@ -66,36 +72,41 @@ final class CsiCommand implements Runnable {
             paramLabel = "WAY",
             defaultValue = "kernel",
             description =
-                    "kernel: by the kernel's NBD driver. fuse: by qemu's storage daemon and a loop"
-                            + " device, for machines without that driver (${DEFAULT-VALUE}).")
+                    "How volumes are attached. 'kernel' uses the kernel's NBD driver. "
+                            + "'fuse' uses qemu-storage-daemon and a loop device, for nodes "
+                            + "without that driver (default: ${DEFAULT-VALUE}).")
     private Way way = Way.KERNEL;
 
     @Option(
             names = "--max-volumes",
             paramLabel = "N",
             defaultValue = "0",
-            description = "So many at a time on this machine; 0 for any number.")
+            description =
+                    "The maximum number of volumes attached to this node; 0 means no "
+                            + "limit (default: ${DEFAULT-VALUE}).")
     private int maxVolumes;
 
     @Option(
             names = "--notes",
             paramLabel = "DIR",
             defaultValue = "/run/ashlar/csi",
-            description = "Where --attach fuse remembers what is attached (${DEFAULT-VALUE}).")
+            description =
+                    "The directory in which '--attach fuse' records its attachments "
+                            + "(default: ${DEFAULT-VALUE}).")
     private Path stateDirectory = Path.of("");
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Written when the driver answers.")
+            description = "A file to write once the driver accepts calls.")
     private Optional<Path> readyFile = Optional.empty();
 
     @Option(
             names = "--master-key",
             paramLabel = "FILE",
             description =
-                    "For classes with 'encrypted: \"true\"': its first master key wraps the keys of"
-                            + " new volumes.")
+                    "The master key file, for storage classes with 'encrypted: "
+                            + "\"true\"'. Its first key wraps the keys of new volumes.")
     private Optional<Path> masterKey = Optional.empty();
 
     CsiCommand(Session session) {
@@ -106,7 +117,7 @@ final class CsiCommand implements Runnable {
     public void run() {
         Path socket = socket();
         if (mode != Mode.CONTROLLER && node.isEmpty()) {
-            throw invalid("the node part needs --node NAME");
+            throw invalid("the node service needs --node NAME");
         }
         if (zone.isPresent() && !topology) {
             throw invalid("--zone needs --topology");

@@ -9,7 +9,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar detach}. */
-@Command(name = "detach", description = "Detaches a disk from its volume; Linux, root.")
+@Command(
+        name = "detach",
+        description = "Detaches a block device from its volume. Needs root on Linux.")
 final class DetachCommand implements Runnable {
 
     private final Session session;
@@ -17,7 +19,11 @@ final class DetachCommand implements Runnable {
     @Parameters(paramLabel = "/dev/nbdN")
     private NbdDevice device = new NbdDevice(0);
 
-    @Option(names = "--force", description = "Although it is mounted: what was not synced is LOST.")
+    @Option(
+            names = "--force",
+            description =
+                    "Detaches the device even if it is mounted. Data that was not "
+                            + "synced is LOST.")
     private boolean force;
 
     DetachCommand(Session session) {

@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "dev",
         description =
-                "Runs a whole cluster in this process: three metadata peers, three servers"
-                        + " and a runner.")
+                "Runs a development cluster in one process: three metadata peers, "
+                        + "three servers and a backup runner.")
 final class DevCommand implements Runnable {
 
     private static final VolumePolicy POLICY = new VolumePolicy(EmbeddedCluster.MEMBERS, 1);
@@ -46,27 +46,29 @@ final class DevCommand implements Runnable {
             names = "--volume",
             split = ",",
             paramLabel = "NAME:SIZE",
-            description = "A volume of three mirrors; made if it is not there.")
+            description = "Creates this volume, with three mirrors, unless it exists.")
     private List<VolumeSpec> volumes = new ArrayList<>();
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "${sys:user.home}/.local/share/ashlar/dev",
-            description = "Where all data goes (${DEFAULT-VALUE}).")
+            description = "The directory for all data (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("");
 
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
             defaultValue = "10600",
-            description = "Ports are counted from here, NBD from PORT+201 (${DEFAULT-VALUE}).")
+            description =
+                    "The start of the port range. The NBD ports start at PORT+201 "
+                            + "(default: ${DEFAULT-VALUE}).")
     private int basePort;
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Written when the cluster serves.")
+            description = "A file to write once the cluster accepts clients.")
     private Optional<Path> readyFile = Optional.empty();
 
     DevCommand(Session session, DevClusters devClusters, PrintWriter out) {
@@ -80,8 +82,8 @@ final class DevCommand implements Runnable {
         if (session.tls().isPresent()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "'dev' talks to itself only and knows no TLS: leave --tls out, or start"
-                            + " daemons");
+                    "'dev' listens on loopback only and does not support TLS: omit "
+                            + "--tls, or run separate daemons");
         }
         long startNanos = System.nanoTime();
         EmbeddedCluster cluster = EmbeddedCluster.start(directory.toAbsolutePath(), basePort);
@@ -141,8 +143,8 @@ final class DevCommand implements Runnable {
 
     private void welcome(EmbeddedCluster cluster, long nanos) {
         out.printf(
-                "A cluster of three metadata peers and three servers serves after %.1f s.%n"
-                        + "  data      %s%n  metadata  %s%n  NBD       %s%n",
+                "A cluster of three metadata peers and three servers is ready after"
+                        + " %.1f s.%n  data      %s%n  metadata  %s%n  NBD       %s%n",
                 nanos / 1e9,
                 directory.toAbsolutePath(),
                 list(cluster.group()),
@@ -160,7 +162,7 @@ final class DevCommand implements Runnable {
                     first,
                     volume.name());
         }
-        out.printf("Ctrl-C ends the cluster; the data stays.%n");
+        out.printf("Ctrl-C stops the cluster; the data is kept.%n");
         out.flush();
     }
 

@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "device",
         description =
-                "Looks at a device that no server has open; replaces a lost one, brings one back,"
-                        + " or forgets one that was replaced.")
+                "Inspects, verifies and exports offline devices, and replaces, "
+                        + "adopts or removes devices.")
 final class DeviceCommands {
 
     private final Session session;
@@ -52,8 +52,9 @@ final class DeviceCommands {
     @Command(
             name = "remove",
             description = {
-                "Has the cluster forget a device that failed or was replaced and holds no mirrors.",
-                "DEVICE is its directory or id, as 'server list' shows them."
+                "Removes a failed or replaced device from the cluster. It must hold"
+                        + " no mirrors.",
+                "DEVICE is its directory or id, as shown by 'server list'."
             })
     void remove(
             @Parameters(paramLabel = "SERVER") String server,
@@ -82,7 +83,7 @@ final class DeviceCommands {
 
     @Command(
             name = "inspect",
-            description = "Shows how a device was left and which mirrors are on it.")
+            description = "Shows the state of an offline device and the mirrors on it.")
     void inspect(@Parameters(paramLabel = "DIR") Path directory) {
         try (DeviceInspector inspector = DeviceInspector.open(directory)) {
             session.print(DeviceReports.of(inspector.report()));
@@ -92,8 +93,9 @@ final class DeviceCommands {
     @Command(
             name = "describe",
             description = {
-                "Writes what a server and its devices say of themselves, for 'metadata rebuild'.",
-                "The server must not run."
+                "Writes a description of a server and its devices, for 'metadata "
+                        + "rebuild' and 'metadata check'.",
+                "The server must be stopped."
             })
     void describe(
             @Parameters(arity = "1..*", paramLabel = "DEVICE") List<Path> devices,
@@ -102,13 +104,14 @@ final class DeviceCommands {
             @Option(
                             names = "--server",
                             paramLabel = "NAME",
-                            description = "The server's name instead, if its directory is lost.")
+                            description =
+                                    "The server's name, in place of --dir if that directory is lost.")
                     Optional<String> server,
             @Option(
                             names = "--out",
                             required = true,
                             paramLabel = "FILE",
-                            description = "Where to, as JSON.")
+                            description = "The JSON file to write.")
                     Path out) {
         if (directory.isPresent() == server.isPresent()) {
             throw new StorageException(
@@ -127,8 +130,9 @@ final class DeviceCommands {
     @Command(
             name = "replace",
             description = {
-                "Gives up a device that its server misses because its disk is lost.",
-                "The server then uses what DIR holds; an empty one becomes a new device."
+                "Marks a device whose disk is lost as replaced, so that its server "
+                        + "stops expecting it.",
+                "The server then uses the device in DIR, or creates a new one if " + "DIR is empty."
             })
     void replace(@Parameters(paramLabel = "DIR") Path directory) {
         Optional<DeviceId> _ = DeviceFormat.identity(directory); // refuses one that is in use
@@ -139,8 +143,9 @@ final class DeviceCommands {
     @Command(
             name = "adopt",
             description = {
-                "Gives a device its server back whose machine was installed anew.",
-                "Start the server with this --dir and its old name afterwards."
+                "Restores a server's identity from one of its devices, after the "
+                        + "machine was reinstalled.",
+                "Afterwards, start the server with this --dir and its old name."
             })
     void adopt(
             @Parameters(paramLabel = "DEVICE") Path device,
@@ -155,7 +160,7 @@ final class DeviceCommands {
                         .orElseThrow(() ->
                                 new StorageException(
                                         ErrorCode.NOT_FOUND,
-                                        device + " is no Ashlar device: is its disk mounted?"));
+                                        device + " is not an Ashlar device: is its disk mounted?"));
         Answer.Servers known = session.ask(new Query.ListServers(), Answer.Servers.class);
         ServerRow server = ownerOf(id, known);
         if (server.state() == ServerState.ALIVE) {
@@ -187,7 +192,9 @@ final class DeviceCommands {
 
     @Command(
             name = "verify",
-            description = "Reads every block of every mirror; exit code 1 if anything is damaged.")
+            description =
+                    "Reads and checks every block on an offline device. The exit code "
+                            + "is 1 if any is damaged.")
     int verify(@Parameters(paramLabel = "DIR") Path directory) {
         try (DeviceInspector inspector = DeviceInspector.open(directory)) {
             VerifyReport report =
@@ -203,47 +210,54 @@ final class DeviceCommands {
     @Command(
             name = "export",
             description = {
-                "Writes a mirror, or what a device holds of a volume, into a raw sparse image.",
-                "Damaged blocks are left out; exit code 1 if there were any, or an extent is"
-                        + " missing."
+                "Exports one mirror, or a volume's extents on an offline device, to"
+                        + " a sparse raw image.",
+                "Damaged blocks are skipped. The exit code is 1 if there are any, "
+                        + "or if an extent is missing."
             })
     int export(
             @Parameters(paramLabel = "DIR") Path directory,
             @Option(
                             names = "--mirror",
                             paramLabel = "ID",
-                            description = "One mirror; the image is its extent.")
+                            description = "Exports one mirror. The image contains only its extent.")
                     Optional<Long> mirror,
             @Option(
                             names = "--volume",
                             paramLabel = "NAME",
-                            description = "The mirrors of a volume; the image is the volume.")
+                            description =
+                                    "Exports all mirrors of this volume. The image has the volume's size.")
                     Optional<String> volume,
             @Option(
                             names = "--extent-size",
                             paramLabel = "SIZE",
-                            description = "That of the volume (16GiB).")
+                            description = "The volume's extent size (default: 16GiB).")
                     Optional<ByteSize> extentSize,
             @Option(
                             names = "--to",
                             required = true,
                             paramLabel = "FILE",
-                            description = "The image; must not exist yet.")
+                            description =
+                                    "The image file. It must not exist, unless --add is given.")
                     Path image,
             @Option(
                             names = "--add",
-                            description = "To an image that other devices' extents are in already.")
+                            description =
+                                    "Adds to an image that already contains extents from other devices.")
                     boolean add,
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
-                            description = "For an encrypted volume; the image is not encrypted.")
+                            description =
+                                    "The master key file, for an encrypted volume. The image is not "
+                                            + "encrypted.")
                     Optional<Path> masterKey,
             @Option(
                             names = "--origin",
                             paramLabel = "DIR",
                             description =
-                                    "For a clone: another device that has the snapshot it inherits from. Repeatable.")
+                                    "For a clone: another device that holds its parent snapshot. "
+                                            + "Repeatable.")
                     @Nullable List<Path> origins) {
         MasterKeys keys = masterKey.map(MasterKeys::open).orElse(MasterKeys.NONE);
         List<DeviceInspector> devices = new ArrayList<>();

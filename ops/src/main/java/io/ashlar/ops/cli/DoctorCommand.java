@@ -30,8 +30,8 @@ import picocli.CommandLine.ExitCode;
 @Command(
         name = "doctor",
         description =
-                "Looks for what makes trouble, or will: on this machine, and in the cluster as seen"
-                        + " from here. Exit code 1 if it finds something.")
+                "Checks this machine and the cluster for current and likely "
+                        + "problems. The exit code is 1 if it finds any.")
 final class DoctorCommand implements Callable<Integer> {
 
     private static final int TIMEOUT_MILLIS = 2_000;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code ashlar events}. */
-@Command(name = "events", description = "Shows what has changed in the cluster, and when.")
+@Command(name = "events", description = "Shows the cluster's event log.")
 final class EventsCommand implements Runnable {
 
     private static final int PAGE = 1000;
@@ -27,23 +27,31 @@ final class EventsCommand implements Runnable {
 
     private final Session session;
 
-    @Option(names = "--follow", description = "Goes on with what happens, until it is ended.")
+    @Option(names = "--follow", description = "Keeps printing new events until interrupted.")
     private boolean follow;
 
-    @Option(names = "--volume", paramLabel = "NAME", description = "Only what concerns it.")
+    @Option(
+            names = "--volume",
+            paramLabel = "NAME",
+            description = "Shows only events about this volume.")
     private Optional<String> volume = Optional.empty();
 
-    @Option(names = "--server", paramLabel = "NAME", description = "Only what concerns it.")
+    @Option(
+            names = "--server",
+            paramLabel = "NAME",
+            description = "Shows only events about this server.")
     private Optional<String> server = Optional.empty();
 
     @Option(
             names = "--last",
             paramLabel = "N",
             defaultValue = "100",
-            description = "So many of the newest (${DEFAULT-VALUE}).")
+            description = "Shows the newest N events (default: ${DEFAULT-VALUE}).")
     private int last;
 
-    @Option(names = "--json", description = "As -o json; with --follow one object a line.")
+    @Option(
+            names = "--json",
+            description = "The same as '-o json'. With --follow, prints one object per line.")
     void json(boolean yes) {
         session.format(yes ? OutputFormat.JSON : session.format());
     }

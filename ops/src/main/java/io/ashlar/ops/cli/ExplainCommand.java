@@ -31,7 +31,9 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar explain}. */
 @Command(
         name = "explain",
-        description = "Says what is wrong, why, what happens by itself and what to do.")
+        description =
+                "Explains each problem in the cluster: its cause, any automatic "
+                        + "recovery, and what to do.")
 final class ExplainCommand implements Callable<Integer> {
 
     /** For metadata peers that are slow; only a frozen one takes it. */
@@ -42,7 +44,9 @@ final class ExplainCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "VOLUME|SERVER|DEVICE",
-            description = "A name, or a device's path or id; without one, all that is not well.")
+            description =
+                    "A volume or server name, or a device's path or id. Without it, all"
+                            + " problems are explained.")
     private Optional<String> subject = Optional.empty();
 
     ExplainCommand(Session session) {

@@ -39,37 +39,39 @@ import picocli.CommandLine.Parameters;
         name = "metadata",
         addMethodSubcommands = false,
         description =
-                "Runs a peer of the metadata group; the others change the group, or save and"
-                        + " rebuild its tables.")
+                "Runs a peer of the metadata group. The subcommands change the "
+                        + "group's membership, and export or rebuild its mapping tables.")
 final class MetadataCommand implements Runnable {
 
     private final Session session;
 
-    @Option(names = "--id", paramLabel = "ID", description = "Which of the peers this is.")
+    @Option(names = "--id", paramLabel = "ID", description = "This peer's id in --peers.")
     private Optional<String> id = Optional.empty();
 
     @Option(
             names = "--peers",
             paramLabel = "ID@HOST:PORT,...",
-            description = "The whole group; the same list at every peer.")
+            description = "All peers of the group. Use the same list on every peer.")
     private Optional<PeerList> peers = Optional.empty();
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Where it keeps its log and tables; empty for a new or lost peer.")
+            description =
+                    "The directory for the Raft log and the mapping tables. A new or "
+                            + "replacement peer starts with an empty one.")
     private Optional<Path> directory = Optional.empty();
 
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "Where Prometheus may read the metrics (nowhere).")
+            description = "The address on which to serve Prometheus metrics (default: none).")
     private Optional<HostPort> metrics = Optional.empty();
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Written when the peer listens.")
+            description = "A file to write once the peer listens.")
     private Optional<Path> readyFile = Optional.empty();
 
     MetadataCommand(Session session) {
@@ -114,8 +116,9 @@ final class MetadataCommand implements Runnable {
     @Command(
             name = "add",
             description = {
-                "Waits until a peer that was started with an empty directory is a member.",
-                "It comes by itself; if it cannot, this says what is missing."
+                "Waits until a peer that was started with an empty directory has "
+                        + "joined the group.",
+                "A peer joins automatically. If it cannot, this command reports why."
             })
     void add(@Parameters(paramLabel = "ID@HOST:PORT") PeerAddress peer) {
         session.print(
@@ -124,14 +127,14 @@ final class MetadataCommand implements Runnable {
 
     @Command(
             name = "remove",
-            description = "Takes a peer out of the group, for good: one that is lost, or moved.")
+            description = "Permanently removes a lost or moved peer from the group.")
     void remove(
             @Parameters(paramLabel = "HOST:PORT") HostPort peer,
             @Option(
                             names = "--accept-risk",
                             description =
-                                    "Also if the rest seems to lack a majority: without one the"
-                                            + " group stands still.")
+                                    "Removes it even if the remaining peers seem to lack a majority. "
+                                            + "Without a majority, the group is unavailable.")
                     boolean accept) {
         Strength left = membership().remove(peer, accept);
         session.print(DoneReport.of("removed", peer.toString(), problems(peer, left)));
@@ -139,9 +142,12 @@ final class MetadataCommand implements Runnable {
 
     @Command(
             name = "transfer",
-            description = "Has a peer lead the group, before the one that does is stopped.")
+            description =
+                    "Transfers leadership to a peer, for example before the leader is "
+                            + "stopped.")
     void transfer(
-            @Parameters(paramLabel = "PEER", description = "Its id, or HOST:PORT.") String peer) {
+            @Parameters(paramLabel = "PEER", description = "The peer's id or HOST:PORT.")
+                    String peer) {
         Membership.Lead lead = membership().transfer(peer);
         session.print(
                 LeadReport.of(
@@ -162,17 +168,21 @@ final class MetadataCommand implements Runnable {
 
     @Command(
             name = "override",
-            description = "When most peers are lost for ever: has a stopped one go on alone.")
+            description =
+                    "Turns a stopped peer into a group of one, after a majority of the "
+                            + "peers is permanently lost.")
     int override(
             @Option(
                             names = "--dir",
                             required = true,
                             paramLabel = "DIR",
-                            description = "The directory of the peer that is left.")
+                            description = "The directory of the surviving peer.")
                     Path left,
             @Option(
                             names = "--accept-loss",
-                            description = "Does it; without, only shows how far the log goes.")
+                            description =
+                                    "Makes the change, and accepts that recent metadata may be lost. "
+                                            + "Without it, the command only shows the peer's last log entry.")
                     boolean accept) {
         try (SurvivingPeer peer = SurvivingPeer.open(left)) {
             if (accept) {
@@ -192,7 +202,7 @@ final class MetadataCommand implements Runnable {
     @Command(
             name = "readdress",
             description = {
-                "Gives the group new addresses, in the directory of a stopped peer.",
+                "Changes the group's addresses in the directory of a stopped peer.",
                 "Run it for every peer before you start any. It keeps the log and the tables."
             })
     void readdress(
@@ -206,13 +216,14 @@ final class MetadataCommand implements Runnable {
                             names = "--peers",
                             required = true,
                             paramLabel = "ID@HOST:PORT,...",
-                            description = "The whole group, with the new addresses.")
+                            description = "All peers, with their new addresses.")
                     PeerList group,
             @Option(
                             names = "--from",
                             paramLabel = "ID@HOST:PORT,...",
                             description =
-                                    "The same with the old addresses (the list in the directory).")
+                                    "All peers, with their old addresses (default: the list stored in "
+                                            + "the directory).")
                     Optional<PeerList> old) {
         PeerAddress moved =
                 AddressChange.apply(
@@ -224,13 +235,14 @@ final class MetadataCommand implements Runnable {
 
     @Command(
             name = "export",
-            description = "Writes the mapping tables of the running group into a file, as text.")
+            description = "Exports the mapping tables of the running group to a text file.")
     void export(
             @Option(
                             names = "--out",
                             required = true,
                             paramLabel = "FILE",
-                            description = "Where to; replaced as a whole.")
+                            description =
+                                    "The file to write. An existing file is replaced atomically.")
                     Path out) {
         session.withClient(metadata -> {
             TableFiles.export(metadata, out);
@@ -242,32 +254,37 @@ final class MetadataCommand implements Runnable {
     @Command(
             name = "import",
             description = {
-                "When all peers are lost: makes the directory of a first new one from a file.",
-                "Start it, then the others with empty directories."
+                "Creates the first peer of a new group from a file of mapping "
+                        + "tables, after all peers are lost.",
+                "Start that peer first, and then the others with empty directories."
             })
     void importTables(
-            @Parameters(paramLabel = "FILE", description = "From 'rebuild' or 'export'.") Path file,
+            @Parameters(
+                            paramLabel = "FILE",
+                            description = "A file written by 'rebuild' or 'export'.")
+                    Path file,
             @Option(
                             names = "--id",
                             required = true,
                             paramLabel = "ID",
-                            description = "Which of the peers it is.")
+                            description = "The new peer's id in --peers.")
                     String peer,
             @Option(
                             names = "--peers",
                             required = true,
                             paramLabel = "ID@HOST:PORT,...",
-                            description = "The whole group.")
+                            description = "All peers of the new group.")
                     PeerList group,
             @Option(
                             names = "--dir",
                             required = true,
                             paramLabel = "DIR",
-                            description = "Its directory; empty.")
+                            description = "The new peer's directory, which must be empty.")
                     Path target,
             @Option(
                             names = "--unchanged",
-                            description = "No server has run since the file was written.")
+                            description =
+                                    "Confirms that no server has run since the file was written.")
                     boolean unchanged) {
         TableFiles.importInto(config(peer, group, target), file, unchanged);
         session.print(new DoneReport("imported", file.toString()));
@@ -276,20 +293,23 @@ final class MetadataCommand implements Runnable {
     @Command(
             name = "rebuild",
             description = {
-                "Makes the mapping tables anew from what the devices say, and changes nothing"
-                        + " else.",
-                "What they cannot prove has to be decided before anything is written."
+                "Rebuilds the mapping tables from device descriptions. It writes "
+                        + "only the output file.",
+                "If the devices leave a question open, answer it with the options; "
+                        + "until then nothing is written."
             })
     int rebuild(
             @Parameters(
                             arity = "1..*",
                             paramLabel = "FILE",
-                            description = "What 'ashlar device describe' wrote at each server.")
+                            description =
+                                    "The output of 'ashlar device describe' from every server.")
                     List<Path> descriptions,
             @Option(
                             names = "--out",
                             paramLabel = "FILE",
-                            description = "Where to write the tables; without, only looks.")
+                            description =
+                                    "The file for the rebuilt tables. Without it, the command only reports.")
                     Optional<Path> out,
             @Mixin RebuildOptions options) {
         RebuildReport report = TableFiles.rebuild(descriptions, options.answers(), out);
@@ -300,20 +320,23 @@ final class MetadataCommand implements Runnable {
     @Command(
             name = "check",
             description = {
-                "Compares the mapping tables with what devices hold; exit code 1 if they disagree.",
-                "Of devices that are not described it says nothing."
+                "Compares the mapping tables with device descriptions. The exit "
+                        + "code is 1 if they disagree.",
+                "Devices without a description are not checked."
             })
     int check(
             @Parameters(
                             arity = "0..*",
                             paramLabel = "FILE",
-                            description = "What 'ashlar device describe' wrote at a server.")
+                            description =
+                                    "The output of 'ashlar device describe' from one or more servers.")
                     @Nullable List<Path> descriptions,
             @Option(
                             names = "--tables",
                             paramLabel = "FILE",
                             description =
-                                    "From 'rebuild' or 'export' (the tables of the running group).")
+                                    "A file written by 'rebuild' or 'export' (default: the tables of "
+                                            + "the running group).")
                     Optional<Path> tables) {
         List<Path> described = descriptions == null ? List.of() : descriptions;
         CheckReport report =

@@ -16,31 +16,41 @@ final class PolicyOptions {
     @Option(
             names = "--mirrors",
             paramLabel = "N",
-            description = "Copies, each on another server; a new volume has 3.")
+            description =
+                    "The number of copies, each on a different server (default: 3 for a"
+                            + " new volume).")
     private Optional<Integer> mirrors = Optional.empty();
 
     @Option(
             names = "--min-in-sync",
             paramLabel = "N",
-            description = "With this many left in sync, none is dropped for being slow; usually 1.")
+            description =
+                    "The number of in-sync mirrors at which a mirror is no longer "
+                            + "dropped for being slow (default: 1 for a new volume).")
     private Optional<Integer> minInSync = Optional.empty();
 
     @Option(
             names = "--iops",
             paramLabel = "N",
-            description = "Requests a second for all clients together, at least 100; 0: no limit.")
+            description =
+                    "The limit on requests per second for all clients together. At "
+                            + "least 100, or 0 for no limit (default: 0 for a new volume).")
     private Optional<Long> iops = Optional.empty();
 
     @Option(
             names = "--bandwidth",
             paramLabel = "SIZE",
-            description = "Bytes a second for all clients together, at least 8MiB; 0: no limit.")
+            description =
+                    "The limit on bytes per second for all clients together. At least "
+                            + "8MiB, or 0 for no limit (default: 0 for a new volume).")
     private Optional<ByteSize> bandwidth = Optional.empty();
 
     @Option(
             names = "--burst",
             paramLabel = "SECONDS",
-            description = "What was not asked for within this time may be asked for at once.")
+            description =
+                    "Seconds of unused allowance that the volume may spend in a burst "
+                            + "(default: 0 for a new volume).")
     private Optional<Long> burst = Optional.empty();
 
     /** What is wanted of a volume that is kept so now. */

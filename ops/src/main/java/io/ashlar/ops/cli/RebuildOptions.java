@@ -12,38 +12,44 @@ final class RebuildOptions {
 
     @Option(
             names = "--all-devices",
-            description = "No device of the cluster is missing here: none may have later writes.")
+            description =
+                    "Confirms that all devices of the cluster are described, so no "
+                            + "other device can have newer writes.")
     private boolean allDevices;
 
     @Option(
             names = "--missing-devices",
-            description = "Some are lost for ever: each volume is to be accepted or left out.")
+            description =
+                    "Confirms that some devices are permanently lost. Each volume must "
+                            + "then be accepted or left out.")
     private boolean missingDevices;
 
-    @Option(names = "--no-clones", description = "No volume is a clone.")
+    @Option(names = "--no-clones", description = "Confirms that no volume is a clone.")
     private boolean noClones;
 
     @Option(
             names = "--accept",
             split = ",",
             paramLabel = "VOLUME",
-            description = "Numbers of volumes that come back as these devices have them.")
+            description =
+                    "The ids of volumes to recover with the data that the described "
+                            + "devices have.")
     private Set<Long> accepted = Set.of();
 
-    @Option(names = "--accept-all", description = "All volumes that can come back do.")
+    @Option(names = "--accept-all", description = "Accepts every volume that can be recovered.")
     private boolean acceptAll;
 
     @Option(
             names = "--leave-out",
             split = ",",
             paramLabel = "VOLUME",
-            description = "Numbers of volumes that do not come back: they are deleted.")
+            description = "The ids of volumes to leave out of the tables, which deletes them.")
     private Set<Long> leftOut = Set.of();
 
     Rebuild.Answers answers() {
         if (allDevices && missingDevices) {
             throw new StorageException(
-                    ErrorCode.INVALID, "--all-devices and --missing-devices exclude one another");
+                    ErrorCode.INVALID, "--all-devices and --missing-devices cannot be combined");
         }
         return new Rebuild.Answers(
                 accepted,

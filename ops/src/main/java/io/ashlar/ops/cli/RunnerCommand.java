@@ -31,19 +31,21 @@ final class RunnerCommand implements Runnable {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Shown in 'backup schedules' and events (the host name).")
+            description =
+                    "The runner's name in 'backup schedules' and in events (default: "
+                            + "the host name).")
     private Optional<String> name = Optional.empty();
 
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "Where Prometheus may read the metrics (nowhere).")
+            description = "The address on which to serve Prometheus metrics (default: none).")
     private Optional<HostPort> metrics = Optional.empty();
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Written when the metadata group has accepted the runner.")
+            description = "A file to write once the metadata group has registered the runner.")
     private Optional<Path> readyFile = Optional.empty();
 
     RunnerCommand(Session session) {

@@ -37,7 +37,8 @@ final class ScheduledBackupCommands {
     @Command(
             name = "schedule",
             description = {
-                "Has the cluster's runners back up volumes periodically, starting now.",
+                "Schedules periodic backups, which the cluster's runners make. The "
+                        + "first starts now.",
                 "Volumes that are named together are captured at one instant. The store and the key file are paths on the runners. Without a --keep option nothing is pruned. Repeating the command for the same volumes and store replaces all settings."
             })
     static final class Schedule implements Runnable {
@@ -50,7 +51,7 @@ final class ScheduledBackupCommands {
                 names = "--every",
                 required = true,
                 paramLabel = "PERIOD",
-                description = "For example 15min, 1h, 1d or 1w.")
+                description = "The interval between backups, for example 15min, 1h, 1d or 1w.")
         private Optional<Period> every = Optional.empty();
 
         @Option(
@@ -58,7 +59,7 @@ final class ScheduledBackupCommands {
                 defaultValue = "00:00",
                 paramLabel = "HH:MM",
                 description =
-                        "The time of day, in UTC, from which periods are counted (${DEFAULT-VALUE}).")
+                        "The time of day, in UTC, from which periods are counted (default: ${DEFAULT-VALUE}).")
         private LocalTime at = LocalTime.MIDNIGHT;
 
         @Mixin private StoreOptions store = new StoreOptions();
@@ -115,7 +116,7 @@ final class ScheduledBackupCommands {
         @Option(
                 names = "--store",
                 paramLabel = "STORE",
-                description = "Only the schedule for this store.")
+                description = "Selects only the schedule for this store.")
         private Optional<String> store = Optional.empty();
 
         private Optional<String> location() {

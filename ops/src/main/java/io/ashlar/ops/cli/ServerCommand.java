@@ -40,44 +40,55 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "server",
         addMethodSubcommands = false,
-        description = "Runs a storage server; 'server list' shows them all.")
+        description = "Runs a storage server. The subcommands list, drain and remove servers.")
 final class ServerCommand implements Runnable {
 
     private final Session session;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Stable; unique in the cluster.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "The server's name. It must be unique in the cluster and must not " + "change.")
     private String name = "";
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Its identity; also its device where none is given.")
+            description =
+                    "The directory for the server's identity. Without --device, it also"
+                            + " stores the volume data.")
     private Optional<Path> directory = Optional.empty();
 
     @Option(
             names = "--device",
             paramLabel = "DIR[=SIZE]",
-            description = "Where it keeps blocks; may be given several times.")
+            description =
+                    "A directory that stores volume data, with an optional capacity. "
+                            + "Repeatable.")
     private List<OneDevice> devices = new ArrayList<>();
 
     @Option(
             names = "--zone",
             paramLabel = "ZONE",
-            description = "Failure domain; mirrors are spread over zones (${DEFAULT-VALUE}).",
+            description =
+                    "The server's failure domain. Mirrors are spread across zones "
+                            + "(default: ${DEFAULT-VALUE}).",
             defaultValue = "default")
     private String zone = "";
 
     @Option(
             names = "--peer",
             paramLabel = "HOST:PORT",
-            description = "Where other servers connect (${DEFAULT-VALUE}).",
+            description =
+                    "The address to listen on for other servers (default: " + "${DEFAULT-VALUE}).",
             defaultValue = "127.0.0.1:10808")
     private Optional<HostPort> peer = Optional.empty();
 
     @Option(
             names = "--nbd",
             paramLabel = "HOST:PORT",
-            description = "Where clients connect (${DEFAULT-VALUE}).",
+            description = "The address to listen on for NBD clients (default: ${DEFAULT-VALUE}).",
             defaultValue = "127.0.0.1:10809")
     private Optional<HostPort> nbd = Optional.empty();
 
@@ -85,14 +96,14 @@ final class ServerCommand implements Runnable {
             names = "--advertise-peer",
             paramLabel = "HOST:PORT",
             description =
-                    "What other servers are told instead of --peer: for containers, address"
-                            + " translation, or a server that listens on 0.0.0.0.")
+                    "The address that other servers connect to, if it differs from "
+                            + "--peer: in a container, behind NAT, or when listening on 0.0.0.0.")
     private Optional<HostPort> advertisePeer = Optional.empty();
 
     @Option(
             names = "--advertise-nbd",
             paramLabel = "HOST:PORT",
-            description = "What clients are told instead of --nbd.")
+            description = "The address that clients connect to, if it differs from --nbd.")
     private Optional<HostPort> advertiseNbd = Optional.empty();
 
     @Option(
@@ -100,90 +111,101 @@ final class ServerCommand implements Runnable {
             split = ",",
             paramLabel = "HOST:PORT",
             description =
-                    "Where clients connect as well; 0.0.0.0:PORT for an address that moves between"
-                            + " servers.")
+                    "Further addresses to listen on for NBD clients. Use 0.0.0.0:PORT "
+                            + "for a floating address that moves between servers.")
     private List<HostPort> nbdAlso = new ArrayList<>();
 
     @Option(
             names = "--nbd-socket",
             paramLabel = "PATH",
-            description = "A unix socket for clients on this machine.")
+            description = "A Unix socket to listen on for local NBD clients.")
     private Optional<Path> nbdSocket = Optional.empty();
 
     @Option(
             names = "--nbd-tls",
             paramLabel = "MODE",
             description =
-                    "off, optional or required; with --tls it is required unless told otherwise.")
+                    "TLS for NBD clients: off, optional or required (default: required "
+                            + "with --tls, otherwise off).")
     private Optional<TlsMode> nbdTls = Optional.empty();
 
     @Option(
             names = "--nbd-access",
             paramLabel = "FILE",
             description =
-                    "Who may do what: lines 'CLIENT VOLUME rw|ro|none', * for any; CLIENT is the"
-                            + " common name of a certificate, or anonymous.")
+                    "A file of access rules, one 'CLIENT VOLUME rw|ro|none' per line. "
+                            + "CLIENT is a certificate's common name or 'anonymous', and * "
+                            + "matches any client or volume.")
     private Optional<Path> nbdAccess = Optional.empty();
 
     @Option(
             names = "--master-key",
             paramLabel = "FILE",
             description =
-                    "For encrypted volumes: lines 'NAME KEY', KEY of 64 hexadecimal digits; the"
-                            + " first wraps new keys.")
+                    "The master keys for encrypted volumes, one 'NAME KEY' per line, "
+                            + "where KEY has 64 hexadecimal digits. The first key wraps new "
+                            + "volume keys.")
     private Optional<Path> masterKeys = Optional.empty();
 
     @Option(
             names = "--shards",
             paramLabel = "N",
-            description = "Event loops; volumes are spread over them (one per processor).")
+            description =
+                    "The number of event loops across which volumes are spread "
+                            + "(default: one per processor).")
     private int shards = Math.min(64, Runtime.getRuntime().availableProcessors());
 
     @Option(
             names = "--resync-rate",
             paramLabel = "SIZE",
-            description = "Bytes a second that a volume copies to returning mirrors (512MiB).")
+            description =
+                    "The maximum bytes per second that each volume copies to resync "
+                            + "mirrors (default: 512MiB).")
     private ByteSize resyncRate = new ByteSize(ServerConfig.DEFAULT_RESYNC);
 
     @Option(
             names = "--scrub-rate",
             paramLabel = "SIZE",
             description =
-                    "Bytes a second that each device is read for bad blocks, once a day (16MiB; 0"
-                            + " for never).")
+                    "The bytes per second at which the daily scrub reads each device; 0"
+                            + " disables it (default: 16MiB).")
     private ByteSize scrubRate = new ByteSize(ServerConfig.Scrub.DEFAULT.bytesPerSecond());
 
     @Option(
             names = "--map-memory",
             paramLabel = "SIZE",
             description =
-                    "For each device, outside the heap, at most: 4KiB hold the map of 1MiB of data;"
-                            + " the rest is read from the device when needed (1GiB).")
+                    "The maximum off-heap memory per device for caching its block map. "
+                            + "4KiB map 1MiB of data, and the rest of the map is read from disk "
+                            + "on demand (default: 1GiB).")
     private ByteSize mapMemory = new ByteSize(ServerConfig.DEFAULT_MAP);
 
     @Option(
             names = "--direct-writes",
             paramLabel = "on|off",
-            description = "Writes large batches with direct I/O, bypassing the page cache (on).")
+            description =
+                    "Writes large batches with direct I/O, bypassing the page cache "
+                            + "(default: on).")
     private OnOff directWrites = OnOff.ON;
 
     @Option(
             names = "--inline-io",
             paramLabel = "on|off",
             description =
-                    "Lets event loops do small disk writes themselves, for lower latency (on).")
+                    "Lets event loops do small disk writes themselves, for lower "
+                            + "latency (default: on).")
     private OnOff inlineIo = OnOff.ON;
 
     @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
-            description = "Where Prometheus may read the metrics (nowhere).")
+            description = "The address on which to serve Prometheus metrics (default: none).")
     private Optional<HostPort> metrics = Optional.empty();
 
     @Option(
             names = "--ready-file",
             paramLabel = "FILE",
-            description = "Written when the server accepts clients.")
+            description = "A file to write once the server accepts clients.")
     private Optional<Path> readyFile = Optional.empty();
 
     ServerCommand(Session session) {
@@ -255,13 +277,16 @@ final class ServerCommand implements Runnable {
 
     @Command(name = "list", description = "Lists all servers and their devices.")
     void list(
-            @Option(names = "--watch", description = "Shows it anew every second.") boolean watch) {
+            @Option(names = "--watch", description = "Refreshes the list every second.")
+                    boolean watch) {
         session.print(watch, () -> ServersReport.of(servers()));
     }
 
     @Command(
             name = "drain",
-            description = "Moves all mirrors of a server elsewhere; 'server list' shows how many.")
+            description =
+                    "Moves all of a server's mirrors to other servers. 'server list' "
+                            + "shows how many remain.")
     void drain(@Parameters(paramLabel = "NAME") String server) {
         session.submit(new DrainServer(new ServerId(server), true), Answer.Done.class);
         session.print(DoneReport.of("draining", server, stuck(server)));
@@ -285,13 +310,17 @@ final class ServerCommand implements Runnable {
 
     @Command(
             name = "remove",
-            description = "Forgets a server that is gone for good and holds no mirrors any more.")
+            description =
+                    "Removes a permanently stopped server from the cluster. It must "
+                            + "hold no mirrors.")
     void remove(@Parameters(paramLabel = "NAME") String server) {
         session.submit(new RemoveServer(new ServerId(server)), Answer.Done.class);
         session.print(new DoneReport("removed", server));
     }
 
-    @Command(name = "undrain", description = "Lets a server hold mirrors again.")
+    @Command(
+            name = "undrain",
+            description = "Ends a drain, so that mirrors can be placed on the server again.")
     void undrain(@Parameters(paramLabel = "NAME") String server) {
         session.submit(new DrainServer(new ServerId(server), false), Answer.Done.class);
         session.print(new DoneReport("undrained", server));

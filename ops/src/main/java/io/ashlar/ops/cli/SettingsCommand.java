@@ -18,7 +18,9 @@ import picocli.CommandLine.Option;
 /** {@code ashlar settings}: what an operator can set for the whole cluster. */
 @Command(
         name = "settings",
-        description = "Changes settings of the cluster; shows its state if none is given.")
+        description =
+                "Changes cluster-wide settings. Without options, shows the "
+                        + "cluster's status and settings.")
 final class SettingsCommand implements Runnable {
 
     private final Session session;
@@ -26,13 +28,18 @@ final class SettingsCommand implements Runnable {
     @Option(
             names = "--copy-budget",
             paramLabel = "SIZE",
-            description = "Bytes a second that all servers together copy to mirrors; 0: no limit.")
+            description =
+                    "The maximum bytes per second that all servers together copy to "
+                            + "resync or move mirrors; 0 means no limit (default: 0 in a new "
+                            + "cluster).")
     private Optional<ByteSize> copyBudget = Optional.empty();
 
     @Option(
             names = "--repair-after",
             paramLabel = "SECONDS",
-            description = "How long a server or device may be gone before its mirrors move.")
+            description =
+                    "How long a server or device may be unavailable before its mirrors "
+                            + "are rebuilt elsewhere (default: 600 in a new cluster).")
     private Optional<Long> repairAfter = Optional.empty();
 
     SettingsCommand(Session session) {

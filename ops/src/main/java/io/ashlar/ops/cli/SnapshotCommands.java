@@ -44,7 +44,9 @@ import picocli.CommandLine.Parameters;
 /** {@code ashlar snapshot ...}. */
 @Command(
         name = "snapshot",
-        description = "Takes, schedules, lists, compares and deletes snapshots of volumes.")
+        description =
+                "Takes, schedules, lists, clones, compares and deletes snapshots, "
+                        + "and reverts volumes to them.")
 final class SnapshotCommands {
 
     private final Session session;
@@ -59,22 +61,25 @@ final class SnapshotCommands {
 
     @Command(
             name = "create",
-            description =
-                    "Takes snapshots while their volumes are in use, and waits until they are"
-                            + " on stable storage. Several volumes, 100 at most, are shown at one"
-                            + " instant: their writes wait for that, 0.5 s at most. If one cannot be"
-                            + " taken in time, none is kept.")
+            description = {
+                "Takes snapshots of volumes, which may be in use, and waits until "
+                        + "they are durable.",
+                "Up to 100 volumes that are named together are captured at one "
+                        + "instant, which pauses their writes for at most 0.5 s. If any "
+                        + "snapshot times out, none is kept."
+            })
     void create(
             @Parameters(
                             arity = "1..*",
                             paramLabel = "VOLUME@NAME",
-                            description = "The name is unique among the volume's snapshots.")
+                            description = "NAME must be unique among the volume's snapshots.")
                     List<SnapshotName> names,
             @Option(
                             names = "--timeout",
                             defaultValue = "30",
                             paramLabel = "SECONDS",
-                            description = "How long to wait for them (${DEFAULT-VALUE}).")
+                            description =
+                                    "How long to wait for the snapshots (default: ${DEFAULT-VALUE}).")
                     long timeout) {
         session.print(
                 session.withClient(metadata ->
@@ -102,23 +107,27 @@ final class SnapshotCommands {
 
     @Command(
             name = "schedule",
-            description =
-                    "Has snapshots taken again and again, of several volumes at one instant;"
-                            + " or changes the schedule that these volumes have with this period. The"
-                            + " first are taken at once.")
+            description = {
+                "Schedules periodic snapshots. The first is taken now.",
+                "Volumes that are named together are captured at one instant. "
+                        + "Repeating the command for the same volumes and period changes that"
+                        + " schedule."
+            })
     void schedule(
             @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME") List<String> volumes,
             @Option(
                             names = "--every",
                             required = true,
                             paramLabel = "PERIOD",
-                            description = "For example 15min, 1h, 1d or 1w.")
+                            description =
+                                    "The interval between snapshots, for example 15min, 1h, 1d or 1w.")
                     Period every,
             @Option(
                             names = "--keep",
                             required = true,
                             paramLabel = "N",
-                            description = "So many of each volume; older ones are deleted.")
+                            description =
+                                    "The number of snapshots to keep per volume. Older ones are deleted.")
                     int keep,
             @Option(
                             names = "--at",
@@ -126,38 +135,42 @@ final class SnapshotCommands {
                             paramLabel = "HH:MM",
                             description =
                                     "The time of day, in UTC, from which periods are counted"
-                                            + " (${DEFAULT-VALUE}).")
+                                            + " (default: ${DEFAULT-VALUE}).")
                     LocalTime at) {
         session.print(new SnapshotSchedules(session).set(volumes, every, keep, at));
     }
 
-    @Command(name = "schedules", description = "Lists schedules, and why one has failed.")
+    @Command(
+            name = "schedules",
+            description = "Lists snapshot schedules, with the reason for any failure.")
     void schedules() {
         session.print(new SnapshotSchedules(session).list());
     }
 
     @Command(
             name = "unschedule",
-            description = "Ends the schedules of these volumes. Their snapshots stay.")
+            description =
+                    "Removes the snapshot schedules of exactly these volumes. Their "
+                            + "snapshots are kept.")
     void unschedule(
             @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME") List<String> volumes,
             @Option(
                             names = "--every",
                             paramLabel = "PERIOD",
-                            description = "Only the schedule with this period.")
+                            description = "Removes only the schedule with this period.")
                     Optional<Period> every,
             @Option(
                             names = "--snapshots",
-                            description = "Deletes the snapshots that they made, too.")
+                            description = "Also deletes the snapshots that the schedules took.")
                     boolean snapshots,
-            @Option(names = "--yes", description = "Without asking.") boolean yes) {
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
         String all = String.join(",", volumes);
         if (snapshots
                 && !yes
                 && !confirmation.confirm(
-                        "Delete all scheduled snapshots of " + all + " for ever?")) {
+                        "Delete all scheduled snapshots of " + all + " permanently?")) {
             throw new StorageException(
-                    ErrorCode.INVALID, "the schedules stay: the answer was not yes");
+                    ErrorCode.INVALID, "the schedules were not removed: the answer was not yes");
         }
         new SnapshotSchedules(session).remove(volumes, every, snapshots);
         session.print(new DoneReport("unscheduled", all));
@@ -166,22 +179,28 @@ final class SnapshotCommands {
     @Command(
             name = "clone",
             description = {
-                "Makes a volume that begins as what a snapshot shows: at once, and writable.",
-                "The snapshot and its volume may be deleted at any time."
+                "Creates a writable volume from a snapshot. It is usable immediately.",
+                "The parent snapshot and its volume can be deleted at any time."
             })
     void clone(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName of,
-            @Parameters(paramLabel = "NEW", description = "Unique among living volumes.")
+            @Parameters(
+                            paramLabel = "NEW",
+                            description = "The clone's name. No existing volume may have it.")
                     String name,
             @Option(
                             names = "--size",
                             paramLabel = "SIZE",
-                            description = "More than the snapshot's, if it is to have more.")
+                            description =
+                                    "The clone's size, at least that of the snapshot (default: the "
+                                            + "snapshot's size).")
                     Optional<ByteSize> size,
             @Option(
                             names = "--mirrors",
                             paramLabel = "N",
-                            description = "Copies, each on another server; as its origin has.")
+                            description =
+                                    "The number of copies, each on a different server (default: as many"
+                                            + " as the parent volume has).")
                     Optional<Integer> mirrors) {
         VolumePolicy policy = session.volume(of.volume()).volume().policy();
         VolumeView clone =
@@ -202,16 +221,16 @@ final class SnapshotCommands {
                             index = "0",
                             paramLabel = "FROM",
                             description =
-                                    "VOLUME@NAME; or what 'ashlar snapshot mark' said of it, if it"
-                                            + " is deleted.")
+                                    "The older snapshot: VOLUME@NAME, or the output of 'ashlar snapshot"
+                                            + " mark' if it has been deleted.")
                     String from,
             @Parameters(
                             index = "1",
                             arity = "0..1",
                             paramLabel = "TO",
                             description =
-                                    "VOLUME@NAME; or VOLUME for its newest snapshot, which is also"
-                                            + " the default.")
+                                    "The newer snapshot: VOLUME@NAME, or VOLUME for its newest snapshot"
+                                            + " (default: the newest snapshot).")
                     Optional<String> to) {
         session.print(new SnapshotDiff(session).run(from, to));
     }
@@ -219,8 +238,8 @@ final class SnapshotCommands {
     @Command(
             name = "mark",
             description =
-                    "Prints what is to be kept of a snapshot to be told later what changed"
-                            + " since, also when it is deleted.")
+                    "Prints a mark: a token that 'snapshot diff' accepts in place of "
+                            + "the snapshot, even after that is deleted.")
     void mark(@Parameters(paramLabel = "VOLUME@NAME") SnapshotName name) {
         SnapshotSource source = new VolumeExports(session).source(name.toString());
         session.print(new MarkReport(SnapshotMark.of(source.snapshot()).in(session.clusterId())));
@@ -229,24 +248,26 @@ final class SnapshotCommands {
     @Command(
             name = "revert",
             description = {
-                "Makes a volume what a snapshot of it shows: what changed since is written back.",
-                "Asks before on a terminal. A snapshot keeps what the volume was until then."
+                "Reverts a volume to one of its snapshots by rewriting the blocks "
+                        + "that changed since.",
+                "It asks for confirmation on a terminal, and keeps the volume's "
+                        + "previous content in a new snapshot."
             })
     void revert(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
-            @Option(names = "--yes", description = "Without asking.") boolean yes,
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes,
             @Option(
                             names = "--force",
                             description =
-                                    "Also while a server serves the volume: a client that has it"
-                                            + " mounted is confused.")
+                                    "Reverts the volume even while clients are attached. A mounted file"
+                                            + " system will be corrupted.")
                     boolean force) {
         if (!yes
                 && !confirmation.confirm(
                         "Revert volume '" + name.volume() + "' to '" + name + "'?")) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "volume '" + name.volume() + "' stays as it is: the answer was not yes");
+                    "volume '" + name.volume() + "' was not reverted: the answer was not yes");
         }
         session.print(new SnapshotRevert(session, warnings).run(name, force));
         warnings.succeeded();
@@ -255,13 +276,15 @@ final class SnapshotCommands {
     @Command(
             name = "delete",
             description =
-                    "Deletes a snapshot; asks before on a terminal. Its space comes back soon.")
+                    "Deletes a snapshot, and frees its space in the background. It asks"
+                            + " for confirmation on a terminal.")
     void delete(
             @Parameters(paramLabel = "VOLUME@NAME") SnapshotName name,
-            @Option(names = "--yes", description = "Without asking.") boolean yes) {
-        if (!yes && !confirmation.confirm("Delete snapshot '" + name + "' for ever?")) {
+            @Option(names = "--yes", description = "Does not ask for confirmation.") boolean yes) {
+        if (!yes && !confirmation.confirm("Delete snapshot '" + name + "' permanently?")) {
             throw new StorageException(
-                    ErrorCode.INVALID, "snapshot '" + name + "' stays: the answer was not yes");
+                    ErrorCode.INVALID,
+                    "snapshot '" + name + "' was not deleted: the answer was not yes");
         }
         session.submit(new DeleteSnapshot(name.volume(), name.snapshot()), Answer.Done.class);
         session.print(new DoneReport("deleted", name.toString()));

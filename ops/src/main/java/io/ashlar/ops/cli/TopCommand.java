@@ -11,17 +11,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code ashlar top}: from what servers say with their heartbeats, so nobody else is asked. */
-@Command(name = "top", description = "Shows what clients do with volumes now, the busiest first.")
+@Command(
+        name = "top",
+        description = "Shows the current client I/O of each volume, the busiest first.")
 final class TopCommand implements Runnable {
 
     private final Session session;
 
     @Option(
             names = "--once",
-            description = "Shows it once, as always where the output is no terminal.")
+            description =
+                    "Prints one sample and exits, as it always does if the output is "
+                            + "not a terminal.")
     private boolean once;
 
-    @Option(names = "--json", description = "As -o json.")
+    @Option(names = "--json", description = "The same as '-o json'.")
     void json(boolean yes) {
         session.format(yes ? OutputFormat.JSON : session.format());
     }

@@ -34,7 +34,11 @@ import picocli.CommandLine.Command;
  * and linked. With that cache a metadata peer starts in half the time, and the first takeover of a
  * server, for which clients wait, loads no classes from jars.
  */
-@Command(name = "train", hidden = true, description = "Starts, uses and ends a small cluster.")
+@Command(
+        name = "train",
+        hidden = true,
+        description =
+                "Exercises a temporary cluster, so that the JVM can write its AOT " + "cache.")
 final class TrainCommand implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(TrainCommand.class);
@@ -111,7 +115,7 @@ final class TrainCommand implements Runnable {
                     session.withClient(
                             metadata -> new VolumeHandover(metadata, VOLUME).run(Optional.of(to))));
         } catch (StorageException e) {
-            LOG.info("not as planned: {}", e.getMessage());
+            LOG.info("training handover failed: {}", e.getMessage());
         }
     }
 

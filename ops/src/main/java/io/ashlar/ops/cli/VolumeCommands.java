@@ -53,7 +53,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ashlar volume ...}. */
-@Command(name = "volume", description = "Makes, lists, shows and deletes volumes.")
+@Command(name = "volume", description = "Creates, lists, changes and deletes volumes.")
 final class VolumeCommands {
 
     private static final VolumePolicy DEFAULT_POLICY = new VolumePolicy(3, 1);
@@ -66,29 +66,35 @@ final class VolumeCommands {
         this.progress = progress;
     }
 
-    @Command(name = "create", description = "Makes a volume of zeros.")
+    @Command(name = "create", description = "Creates an empty volume.")
     void create(
-            @Parameters(paramLabel = "NAME", description = "Unique among living volumes.")
+            @Parameters(
+                            paramLabel = "NAME",
+                            description = "The volume's name. No existing volume may have it.")
                     String name,
             @Option(
                             names = "--size",
                             required = true,
                             paramLabel = "SIZE",
-                            description = "For example 2GiB; a multiple of 512 bytes.")
+                            description =
+                                    "The volume's size, for example 2GiB. It must be a multiple of 512 "
+                                            + "bytes.")
                     ByteSize size,
             @Mixin PolicyOptions policy,
             @Option(
                             names = "--extent-size",
                             defaultValue = "0",
                             paramLabel = "SIZE",
-                            description = "The unit of placement; 16GiB unless given.")
+                            description =
+                                    "The size of the extents, the units in which the volume is placed "
+                                            + "on servers (default: 16GiB).")
                     ByteSize extentSize,
             @Option(
                             names = "--master-key",
                             paramLabel = "FILE",
                             description =
-                                    "Encrypts the volume. The first master key of the file wraps"
-                                            + " its key.")
+                                    "Encrypts the volume. The first master key in the file wraps the "
+                                            + "volume's key.")
                     Optional<Path> masterKey) {
         Optional<WrappedKey> key = VolumeCreation.newKey(masterKey);
         VolumePolicy wanted = policy.of(DEFAULT_POLICY).withKey(key);
@@ -97,7 +103,7 @@ final class VolumeCommands {
         if (!created.volume().policy().equals(wanted)) {
             throw new StorageException(
                     ErrorCode.WRONG_VERSION,
-                    "volume '%s' is made, but without limits: the metadata group runs a version that knows none; upgrade it, then use 'volume set'"
+                    "volume '%s' was created without limits, because the metadata group's version does not support them: upgrade it, then use 'volume set'"
                             .formatted(name));
         }
         session.print(VolumeReport.of(created));
@@ -105,37 +111,37 @@ final class VolumeCommands {
 
     @Command(
             name = "list",
-            description =
-                    "Lists volumes in the order of their names, and how many of their mirrors"
-                            + " are well.")
+            description = "Lists volumes by name, with the health of their mirrors.")
     void list(
-            @Option(names = "--watch", description = "Shows it anew every second.") boolean watch,
+            @Option(names = "--watch", description = "Refreshes the list every second.")
+                    boolean watch,
             @Option(
                             names = "--prefix",
                             defaultValue = "",
                             paramLabel = "TEXT",
-                            description = "Only volumes whose names begin so.")
+                            description = "Lists only volumes whose names start with this text.")
                     String prefix,
             @Option(
                             names = "--state",
                             paramLabel = "STATE",
-                            description = "Only volumes that are so: ${COMPLETION-CANDIDATES}.")
+                            description =
+                                    "Lists only volumes in this state: ${COMPLETION-CANDIDATES}.")
                     Optional<VolumeState> state,
             @Option(
                             names = "--limit",
                             paramLabel = "N",
                             description =
-                                    "So many volumes at most. If there are more, 'next' in"
-                                            + " JSON is the name to go on after.")
+                                    "Lists at most N volumes. If there are more, the JSON field 'next' "
+                                            + "has the name to pass to --after.")
                     Optional<Integer> limit,
             @Option(
                             names = "--after",
                             defaultValue = "",
                             paramLabel = "NAME",
-                            description = "Only volumes that come after this name.")
+                            description = "Lists only volumes whose names sort after this one.")
                     String after) {
         if (limit.isPresent() && limit.get() < 1) {
-            throw new StorageException(ErrorCode.INVALID, "--limit is at least 1");
+            throw new StorageException(ErrorCode.INVALID, "--limit must be at least 1");
         }
         VolumeSelection wanted = new VolumeSelection(prefix, state, after, limit.orElse(0));
         if (session.format() == OutputFormat.JSON) {
@@ -177,7 +183,9 @@ final class VolumeCommands {
                         });
     }
 
-    @Command(name = "show", description = "Shows a volume's tables and which mirrors are in sync.")
+    @Command(
+            name = "show",
+            description = "Shows a volume's extents and mirrors, and which mirrors are in sync.")
     void show(@Parameters(paramLabel = "NAME") String name) {
         session.print(
                 session.withClient(metadata -> {
@@ -204,17 +212,17 @@ final class VolumeCommands {
     @Command(
             name = "grow",
             description =
-                    "Gives a volume more bytes, without an error at its clients. They see the"
-                            + " new size when they connect again.")
+                    "Grows a volume without disrupting its clients. They see the new "
+                            + "size when they reconnect.")
     void grow(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--size",
                             required = true,
                             paramLabel = "SIZE",
-                            description = "In all; a multiple of 512 bytes.")
+                            description = "The new total size. It must be a multiple of 512 bytes.")
                     ByteSize size,
-            @Option(names = "--reconnect", description = "Then do as 'volume reconnect' does.")
+            @Option(names = "--reconnect", description = "Runs 'volume reconnect' afterwards.")
                     boolean reconnect) {
         session.print(
                 session.withClient(
@@ -223,9 +231,12 @@ final class VolumeCommands {
 
     @Command(
             name = "set",
-            description =
-                    "Changes how many mirrors a volume has, or what its clients may ask for,"
-                            + " without an error at them. Mirrors come and go after that.")
+            description = {
+                "Changes a volume's number of mirrors or its I/O limits without "
+                        + "disrupting its clients.",
+                "Settings that are not given stay unchanged. Mirrors are added or "
+                        + "removed in the background."
+            })
     void set(@Parameters(paramLabel = "NAME") String name, @Mixin PolicyOptions policy) {
         session.print(
                 session.withClient(
@@ -234,18 +245,22 @@ final class VolumeCommands {
 
     @Command(
             name = "rekey",
-            description =
-                    "Wraps the keys of encrypted volumes by the first master key of a file,"
-                            + " which also has the one that wraps them now. Clients notice nothing, and"
-                            + " no data is copied.")
+            description = {
+                "Rotates the master key: rewraps volume keys with the first master "
+                        + "key in a file.",
+                "The file must also contain the master key that wraps them now. "
+                        + "Clients are not affected, and no data is rewritten."
+            })
     void rekey(
             @Parameters(paramLabel = "NAME", arity = "0..1") Optional<String> name,
-            @Option(names = "--all", description = "Those of all encrypted volumes.") boolean all,
+            @Option(names = "--all", description = "Rewraps the keys of all encrypted volumes.")
+                    boolean all,
             @Option(
                             names = "--master-key",
                             required = true,
                             paramLabel = "FILE",
-                            description = "As servers have it.")
+                            description =
+                                    "The master key file, with the same keys as on the servers.")
                     Path masterKey) {
         if (all == name.isPresent()) {
             throw new StorageException(ErrorCode.INVALID, "name one volume, or add --all");
@@ -261,10 +276,12 @@ final class VolumeCommands {
 
     @Command(
             name = "reconnect",
-            description =
-                    "Closes all clients' connections to a volume once, when what is under way"
-                            + " is answered. Those that connect again, as qemu with reconnect-delay, see"
-                            + " its size.")
+            description = {
+                "Closes all client connections to a volume after their in-flight "
+                        + "requests complete.",
+                "Clients that reconnect, such as qemu with reconnect-delay, then "
+                        + "see the volume's current size."
+            })
     void reconnect(@Parameters(paramLabel = "NAME") String name) {
         session.print(session.withClient(metadata -> new ClientReconnect(metadata, name).run()));
     }
@@ -272,16 +289,17 @@ final class VolumeCommands {
     @Command(
             name = "unpublish",
             description = {
-                "Takes a volume back from Kubernetes' nodes, for clusters that do not do it any"
-                        + " more.",
-                "Pods that use it get I/O errors; then any client may attach it."
+                "Revokes Kubernetes nodes' access to a volume, for when Kubernetes "
+                        + "itself no longer can.",
+                "Pods that still use the volume get I/O errors. Afterwards any "
+                        + "client may attach it."
             })
     void unpublish(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--node",
                             paramLabel = "NODE",
-                            description = "From this one alone; else from all.")
+                            description = "Revokes only this node's access (default: all nodes).")
                     Optional<String> node) {
         session.print(
                 session.withClient(metadata ->
@@ -292,7 +310,7 @@ final class VolumeCommands {
     @Command(
             name = "import",
             description = {
-                "Writes a disk image to a volume, from its start.",
+                "Writes a disk image to a volume, starting at offset 0.",
                 "If the volume has data, the image is read first, and a snapshot keeps the old content."
             })
     void importImage(
@@ -302,8 +320,10 @@ final class VolumeCommands {
                             names = "--format",
                             paramLabel = "FORMAT",
                             description = {
-                                "raw, qcow2, vmdk, vhdx, vdi, vpc or another of qemu-img.",
-                                "Recognised unless given; raw if no other fits."
+                                "The image's format: raw, qcow2, vmdk, vhdx, vdi, vpc or any other "
+                                        + "that qemu-img reads.",
+                                "An image of no recognised format is treated as raw (default: "
+                                        + "detected)."
                             })
                     Optional<String> format,
             @Mixin OverwriteOptions options) {
@@ -326,7 +346,9 @@ final class VolumeCommands {
                             names = "--format",
                             defaultValue = "raw",
                             paramLabel = "FORMAT",
-                            description = "raw, qcow2 or another of qemu-img (${DEFAULT-VALUE}).")
+                            description =
+                                    "The image's format: raw, qcow2 or any other that qemu-img writes "
+                                            + "(default: ${DEFAULT-VALUE}).")
                     String format) {
         session.print(transfer(name).exportTo(file, format));
     }
@@ -340,13 +362,17 @@ final class VolumeCommands {
 
     @Command(
             name = "handover",
-            description = "Moves a volume to another server, without an error at its clients.")
+            description =
+                    "Moves a volume's coordinator to another server without disrupting "
+                            + "its clients.")
     void handover(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--to",
                             paramLabel = "SERVER",
-                            description = "Else the server with the most of its mirrors.")
+                            description =
+                                    "The new coordinator (default: the server with the most mirrors of "
+                                            + "the volume).")
                     Optional<String> to) {
         session.print(
                 session.withClient(
@@ -355,31 +381,38 @@ final class VolumeCommands {
 
     @Command(
             name = "override",
-            description =
-                    "Lets an extent go on with a mirror that is not in sync, when those that"
-                            + " are are lost for ever. Without --accept-loss it only says what would be"
-                            + " lost.")
+            description = {
+                "Promotes a stale mirror after all in-sync mirrors of its extent "
+                        + "are permanently lost.",
+                "Without --accept-loss, it only reports what would be lost."
+            })
     int override(
             @Parameters(paramLabel = "NAME") String name,
             @Option(
                             names = "--mirror",
                             required = true,
                             paramLabel = "ID",
-                            description = "Who goes on; 'volume show' lists them.")
+                            description = "The mirror to promote. 'volume show' lists the ids.")
                     long mirror,
             @Option(
                             names = "--reason",
                             required = true,
                             paramLabel = "TEXT",
-                            description = "Why; kept with the volume.")
+                            description = "The reason, which is recorded with the volume.")
                     String reason,
             @Option(
                             names = "--operator",
                             defaultValue = "${sys:user.name}",
                             paramLabel = "WHO",
-                            description = "Who decides (${DEFAULT-VALUE}).")
+                            description =
+                                    "The person responsible, who is recorded with the volume (default: "
+                                            + "${DEFAULT-VALUE}).")
                     String operator,
-            @Option(names = "--accept-loss", description = "Do it.") boolean accept) {
+            @Option(
+                            names = "--accept-loss",
+                            description =
+                                    "Promotes the mirror, and accepts the loss of the writes that it lacks.")
+                    boolean accept) {
         OverrideReport report =
                 session.withClient(metadata -> {
                     VolumeOverride override = new VolumeOverride(metadata, name, mirror);
@@ -392,20 +425,24 @@ final class VolumeCommands {
     @Command(name = "delete", description = "Deletes a volume and all its mirrors.")
     void delete(
             @Parameters(paramLabel = "NAME") String name,
-            @Option(names = "--force", description = "Also while a client has it attached.")
+            @Option(
+                            names = "--force",
+                            description = "Deletes the volume even while clients are attached.")
                     boolean force,
             @Option(
                             names = "--snapshots",
-                            description = "Also if it has snapshots: they end with it.")
+                            description =
+                                    "Also deletes the volume's snapshots. Without it, a volume that has"
+                                            + " snapshots is not deleted.")
                     boolean snapshots,
             @Option(
                             names = "--yes",
                             description =
-                                    "Does not ask. Only who types the command is asked, never a"
-                                            + " script.")
+                                    "Does not ask for confirmation. The prompt appears only in an "
+                                            + "interactive shell, never in a script.")
                     boolean yes) {
         if (!yes && session.format() == OutputFormat.TEXT && Terminal.isInteractive()) {
-            Terminal.confirm("Delete volume '" + name + "' with all that it holds?");
+            Terminal.confirm("Delete volume '" + name + "' and all its data?");
         }
         DeleteVolume command = new DeleteVolume(name, force, snapshots);
         session.withClient(metadata -> new VolumeDeletion(metadata).run(command));

@@ -50,7 +50,7 @@ class NewVolumeGuardTest {
                 assertThrows(StorageException.class, () -> volume.fill(this::fail));
         assertEquals(ErrorCode.CORRUPT, failure.code());
         assertEquals(
-                "the pack is damaged; volume 'copy' is restored in part: delete it",
+                "the pack is damaged; volume 'copy' is only partly restored: delete it",
                 failure.getMessage());
     }
 

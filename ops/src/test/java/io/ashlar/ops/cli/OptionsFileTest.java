@@ -125,7 +125,7 @@ class OptionsFileTest {
         List<String> lines = out.toString().lines().toList();
         assertEquals(4, lines.size(), out::toString);
         assertTrue(lines.get(0).contains("line 2 has 'zome'"), out::toString);
-        assertTrue(lines.get(0).endsWith("; 'zone' is"), out::toString);
+        assertTrue(lines.get(0).endsWith("; did you mean 'zone'?"), out::toString);
         assertTrue(lines.get(1).contains("line 3 gives name again, after line 1"), out::toString);
         assertTrue(lines.get(2).contains("line 4 has a wrong value"), out::toString);
         assertTrue(lines.get(2).contains("'1 apple' is not a size"), out::toString);

@@ -26,20 +26,21 @@ final class OptionsPage {
             """
             # Commands and options
 
-            This page is made from the commands themselves, and a test compares it. To make it anew:
+            This page is generated from the commands, and a test keeps it current. To regenerate it:
 
             ```
             mvn -Pquick -pl ops -am test -Dtest=OptionsPageTest -Dsurefire.failIfNoSpecifiedTests=false; cp ops/target/options.md ops/docs/
             ```
 
-            - SIZE is in bytes, or has a unit: `512MiB`, `2GiB`, `1TiB`. Rates are sizes a second.
-            - SECONDS are whole seconds.
+            - SIZE is a number of bytes, with an optional unit: `512MiB`, `2GiB`, `1TiB`. A rate is a SIZE per second.
+            - SECONDS is a whole number of seconds.
             - A default of "required" means that the command does not run without the option.
 
             """;
 
     /** A default that the description names itself, in brackets at its end. */
-    private static final Pattern NAMED_DEFAULT = Pattern.compile("(.*?) \\(([^()]+)\\)\\.");
+    private static final Pattern NAMED_DEFAULT =
+            Pattern.compile("(.*?) \\(default: ([^()]+)\\)\\.");
 
     /** A variable in the head of the launcher. */
     private static final Pattern VARIABLE = Pattern.compile("#   ([A-Z0-9_]{4,}) +(.*)");
@@ -109,7 +110,7 @@ final class OptionsPage {
         }
         List<OptionSpec> options = ConfigCommands.inOrder(spec).stream().filter(shown).toList();
         if (!options.isEmpty()) {
-            page.append("| option | default | what |\n|---|---|---|\n");
+            page.append("| option | default | description |\n|---|---|---|\n");
             options.forEach(this::row);
             page.append('\n');
         }
@@ -144,15 +145,15 @@ final class OptionsPage {
 
     private static String cell(String text) {
         return text.replace("${sys:user.home}", "~")
-                .replace("${sys:user.name}", "who runs it")
+                .replace("${sys:user.name}", "the current user")
                 .replace("|", "\\|")
                 .strip()
                 .replaceFirst("^", text.startsWith(" ") ? " " : "");
     }
 
     private void variables() {
-        page.append("## Environment\n\n| variable | what |\n|---|---|\n");
-        page.append("| `ASHLAR_TLS` | the directory of certificates, as `--tls` |\n");
+        page.append("## Environment\n\n| variable | description |\n|---|---|\n");
+        page.append("| `ASHLAR_TLS` | the directory of the certificates, as for `--tls` |\n");
         try {
             for (String line : Files.readAllLines(Path.of("bin", "ashlar"))) {
                 Matcher variable = VARIABLE.matcher(line);

@@ -263,7 +263,7 @@ class SnapshotCliTest implements MetadataClient {
         assertEquals(5400, schedules.get(0).get("every").asLong());
 
         assertEquals(1, run("snapshot", "unschedule", "log"));
-        assertTrue(err.contains("no schedule of log alone"), err);
+        assertTrue(err.contains("no schedule has exactly log"), err);
         assertEquals(0, run("snapshot", "unschedule", "log,data"), () -> err);
         assertEquals("unscheduled log,data\n", out);
         assertEquals(1, run("snapshot", "unschedule", "data", "--every", "1h"));
@@ -283,7 +283,7 @@ class SnapshotCliTest implements MetadataClient {
             "snapshot", "schedule", "data", "--every", "1h", "--keep", "1", "--at", "25:00"
         };
         assertEquals(2, run(late));
-        assertTrue(err.contains("no time of day"), err);
+        assertTrue(err.contains("not a time of day"), err);
     }
 
     @Test

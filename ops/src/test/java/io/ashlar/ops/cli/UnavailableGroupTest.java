@@ -68,7 +68,7 @@ class UnavailableGroupTest {
             })
     void warnsThatACommandMayStillBeApplied(String command) throws IOException {
         String output = askFrozen(command);
-        assertTrue(output.contains("look before you repeat it"), output);
+        assertTrue(output.contains("check before you repeat it"), output);
     }
 
     @Test

@@ -15,8 +15,8 @@ public final class ConfigOption {
             names = NAME,
             paramLabel = "FILE",
             description =
-                    "Options as lines 'NAME = VALUE', named as here; those that are given here"
-                            + " win.")
+                    "Reads options from a file with 'NAME = VALUE' lines. Options on "
+                            + "the command line take precedence.")
     void file(Path ignored) {}
 
     /** The file that the arguments of a command name. */

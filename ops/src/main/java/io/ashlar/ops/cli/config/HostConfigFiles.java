@@ -89,8 +89,7 @@ public record HostConfigFiles(
                                 new StorageException(
                                         ErrorCode.INVALID,
                                         address
-                                                + " is none of --peers: name its server by"
-                                                + " --name"));
+                                                + " is not listed in --peers: name its server with --name"));
         List<String> lines = new ArrayList<>();
         lines.add(
                 "# The storage server of this machine. All options: ashlar config example server");

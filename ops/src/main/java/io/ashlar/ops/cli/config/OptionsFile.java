@@ -124,14 +124,14 @@ public record OptionsFile(TextFile file, List<Line> lines) {
     private static String unknown(CommandSpec spec, String name) {
         return "has '"
                 + name
-                + "', which is no option of "
+                + "', which is not an option of "
                 + spec.qualifiedName()
                 + spec.options().stream()
                         .filter(OptionsFile::allowedInFile)
                         .map(option -> option.longestName().substring(2))
                         .filter(known -> distance(known, name) <= MAX_EDIT_DISTANCE)
                         .min(Comparator.comparingInt(known -> distance(known, name)))
-                        .map(known -> "; '" + known + "' is")
+                        .map(known -> "; did you mean '" + known + "'?")
                         .orElse("; see '" + spec.qualifiedName() + " --help'");
     }
 

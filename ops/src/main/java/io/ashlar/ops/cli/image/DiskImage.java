@@ -86,7 +86,7 @@ record DiskImage(Path file, String format, long bytes) {
                 .ifPresent(compression -> {
                     throw new StorageException(
                             ErrorCode.INVALID,
-                            "%s is packed with %s: unpack it first, or add --format raw to write it as it is"
+                            "%s is compressed with %s: unpack it first, or add --format raw to import its bytes unchanged"
                                     .formatted(name, compression));
                 });
         return as(RAW, file, info);
@@ -173,7 +173,7 @@ record DiskImage(Path file, String format, long bytes) {
         if (!others.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "%s looks like %s and takes its content from %s, too: add --format %s if that is right, or --format raw if it is a raw image"
+                    "%s looks like %s and also reads data from %s: add --format %s if that is intended, or --format raw if it is a raw image"
                             .formatted(name, format, String.join(", ", others), format));
         }
     }

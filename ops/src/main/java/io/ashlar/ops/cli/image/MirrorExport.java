@@ -114,7 +114,7 @@ public final class MirrorExport {
         if (label.key().isPresent() && label.extentIndex() > 0 && extentSize.isEmpty()) {
             throw new StorageException(
                     ErrorCode.INVALID,
-                    "how mirror %s is encrypted depends on where it is in its volume: name the volume's --extent-size (%s unless it was made with another)"
+                    "the encryption of mirror %s depends on its offset in the volume: give the volume's --extent-size (%s unless it was created with another)"
                             .formatted(mirror.id(), DEFAULT_EXTENT_SIZE));
         }
         long extentBytes = extentSize.orElse(DEFAULT_EXTENT_SIZE).bytes();
@@ -131,7 +131,7 @@ public final class MirrorExport {
                             + new ByteSize(label.extentBlocks() << Blocks.SHIFT)
                             + ", which does not fit extents of "
                             + new ByteSize(extentBytes)
-                            + ": name the volume's with --extent-size");
+                            + ": give the volume's --extent-size");
         }
         return new Part(mirror, at, at);
     }

@@ -26,7 +26,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
     public int handleExecutionException(Exception e, CommandLine command, ParseResult parsed) {
         PrintWriter err = command.getErr();
         if (!(e instanceof StorageException error)) {
-            err.println("ashlar: internal error, please report it with what follows");
+            err.println("ashlar: internal error, please report it with this stack trace");
             e.printStackTrace(err);
         } else if (session.format() == OutputFormat.JSON) {
             err.println(Session.json(error));

@@ -40,8 +40,8 @@ final class FailFastClient implements MetadataClient {
                     e.code(),
                     e.getMessage()
                             + (request.mayHaveArrived()
-                                    ? "; it may still do what was asked when it answers again, so"
-                                            + " look before you repeat it"
+                                    ? "; the command may still be applied when the group recovers, so "
+                                            + "check before you repeat it"
                                     : "; nothing was changed"),
                     e);
         }

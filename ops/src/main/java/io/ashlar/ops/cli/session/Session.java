@@ -200,7 +200,7 @@ public final class Session implements ClusterAccess {
                 } catch (IllegalArgumentException e) {
                     throw new StorageException(
                             ErrorCode.INVALID,
-                            "the metadata group in %s, or in ashlar.conf, is wrong: %s"
+                            "the metadata group in %s or in ashlar.conf is invalid: %s"
                                     .formatted(GROUP_VARIABLE, e.getMessage()),
                             e);
                 }

@@ -72,7 +72,7 @@ public final class Terminal {
         String answer =
                 Optional.ofNullable(System.console()).map(c -> read(c, question)).orElse("");
         if (!List.of("y", "yes").contains(answer.strip().toLowerCase(Locale.ROOT))) {
-            throw new StorageException(ErrorCode.INVALID, "nothing was done");
+            throw new StorageException(ErrorCode.INVALID, "cancelled; nothing was done");
         }
     }
 

@@ -104,7 +104,7 @@ class DiskImageTest {
         try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
             out.write(new byte[4096]);
         }
-        assertTrue(refusal(file).contains("packed with gzip"), refusal(file));
+        assertTrue(refusal(file).contains("compressed with gzip"), refusal(file));
     }
 
     @Test
