@@ -212,8 +212,8 @@ class SnapshotCliTest implements MetadataClient {
         hurried = true;
         assertEquals(1, run("snapshot", "create", "data@a", "log@b"));
         assertEquals(
-                "ashlar: snapshot data@a was not taken: held for 500 ms, not so 'log' on server"
-                        + " 'server-1'; none is kept\n",
+                "ashlar: snapshot data@a was not taken: held for 500 ms; still waiting for 'log'"
+                        + " on server 'server-1'; none is kept\n",
                 err);
         assertEquals(List.of(), names("snapshot", "list", "-o", "json"));
     }
