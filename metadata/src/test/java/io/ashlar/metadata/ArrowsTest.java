@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.UUID;
 
-/** The arrows between the packages (CONTRIBUTING.md). */
+/** Enforces the allowed dependencies between packages (CONTRIBUTING.md). */
 @AnalyzeClasses(packages = "io.ashlar.metadata", importOptions = DoNotIncludeTests.class)
 class ArrowsTest {
 

@@ -1,10 +1,10 @@
 package io.ashlar.common.block;
 
 /**
- * A run of blocks within one extent.
+ * A contiguous range of blocks within one extent.
  *
- * @param first index of the first block, from 0
- * @param count how many blocks, at least 1
+ * @param first the index of the first block, from 0
+ * @param count the number of blocks, at least 1
  */
 public record BlockRange(long first, int count) {
 

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 
 /**
- * A mutable, sparse set of blocks of one extent: a bitmap of {@link Blocks#PER_PAGE} bits for every
- * page that has any. Not thread-safe.
+ * A mutable, sparse set of blocks of one extent. Each non-empty page has a bitmap of {@link
+ * Blocks#PER_PAGE} bits. Not thread-safe.
  */
 public final class BlockSet {
 
@@ -17,10 +17,10 @@ public final class BlockSet {
 
     private final TreeMap<Integer, long[]> pages = new TreeMap<>();
 
-    /** An empty set. */
+    /** Creates an empty set. */
     public BlockSet() {}
 
-    /** An independent copy. */
+    /** Creates an independent copy. */
     public BlockSet(BlockSet other) {
         addAll(other);
     }
@@ -111,8 +111,8 @@ public final class BlockSet {
     }
 
     /**
-     * Where the run ends that begins with {@code block}: the next block that is in the set if this
-     * one is not, or is not if this one is; at most {@code end}.
+     * Returns the first block after {@code block} whose membership in the set differs, or {@code
+     * end} if that comes first.
      */
     public long runEnd(long block, long end) {
         boolean in = contains(block);
@@ -137,12 +137,12 @@ public final class BlockSet {
         return end;
     }
 
-    /** Whether there is no block. */
+    /** Whether the set is empty. */
     public boolean isEmpty() {
         return pages.isEmpty();
     }
 
-    /** How many blocks. */
+    /** Returns the number of blocks. */
     public long size() {
         long size = 0;
         for (long[] words : pages.values()) {
@@ -153,23 +153,26 @@ public final class BlockSet {
         return size;
     }
 
-    /** The pages that have blocks, in order. */
+    /** Returns the indexes of the non-empty pages, in order. */
     public List<Integer> pages() {
         return new ArrayList<>(pages.keySet());
     }
 
-    /** A copy of a page's bits, four words; zeros if it has none. */
+    /** Returns a copy of a page's bitmap as four words, which are zero for an empty page. */
     public long[] mask(int page) {
         long[] words = pages.get(page);
         return words == null ? new long[WORDS] : words.clone();
     }
 
-    /** Calls {@code consumer} with (mask word array copy, page) for each page in order. */
+    /**
+     * Calls {@code consumer} with a copy of the bitmap and the index of each non-empty page, in
+     * order.
+     */
     public void forEachPage(ObjIntConsumer<long[]> consumer) {
         pages.forEach((page, words) -> consumer.accept(words.clone(), page));
     }
 
-    /** A page's mask with only the first so many of its bits. */
+    /** Returns a copy of a page's bitmap with only its lowest {@code bits} set bits. */
     public static long[] firstOf(long[] mask, int bits) {
         long[] first = mask.clone();
         int left = bits;

@@ -14,7 +14,7 @@ public final class Blocks {
 
     private Blocks() {}
 
-    /** How many blocks hold {@code bytes} bytes, rounded up. */
+    /** Returns the number of blocks needed for {@code bytes} bytes. */
     public static long covering(long bytes) {
         return (bytes + SIZE - 1) >>> SHIFT;
     }

@@ -3,7 +3,9 @@ package io.ashlar.common.block;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** CRC32C (Castagnoli, RFC 3720 appendix B.4), the one checksum of wire and disk. */
+/**
+ * Computes CRC32C (Castagnoli, RFC 3720 appendix B.4), the checksum used on the wire and on disk.
+ */
 public final class Checksum {
 
     /** The checksum of a block of zeros. */
@@ -11,19 +13,21 @@ public final class Checksum {
 
     private Checksum() {}
 
-    /** Of one block that begins at {@code offset}. */
+    /** Returns the checksum of the block that begins at {@code offset}. */
     public static int ofBlock(byte[] bytes, int offset) {
         return of(bytes, offset, Blocks.SIZE);
     }
 
-    /** Of {@code length} bytes from {@code offset}. */
+    /** Returns the checksum of {@code length} bytes from {@code offset}. */
     public static int of(byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();
     }
 
-    /** Of the remaining bytes of {@code buffer}, whose position does not move. */
+    /**
+     * Returns the checksum of the remaining bytes of {@code buffer}, without changing its position.
+     */
     public static int of(ByteBuffer buffer) {
         CRC32C crc = new CRC32C();
         crc.update(buffer.duplicate());

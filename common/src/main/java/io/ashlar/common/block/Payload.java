@@ -3,20 +3,19 @@ package io.ashlar.common.block;
 import java.util.Arrays;
 
 /**
- * The bytes of whole blocks with one CRC32C per block, computed where the bytes entered the system
- * and carried with them to the platter and back (P10).
+ * The data of whole blocks, with one CRC32C per block. Checksums are computed where the data enters
+ * the system, and accompany it to the disk and back (P10).
  *
- * <p>Plain heap memory, shared by reference between coordinator, links and store and never written
- * after construction: no reference counts, nothing to leak. Immutability is by convention: whoever
- * hands an array over gives it up.
+ * <p>The arrays are on the heap and need no reference counting. The coordinator, links and store
+ * share them without copying, so callers must not modify an array after passing it in.
  *
- * @param bytes a multiple of {@link Blocks#SIZE}
- * @param checksums CRC32C of each block, in order
+ * @param bytes the data, a multiple of {@link Blocks#SIZE} in length
+ * @param checksums the CRC32C of each block, in order
  */
 @SuppressWarnings("ArrayRecordComponent") // identity is never compared on the I/O path
 public record Payload(byte[] bytes, int[] checksums) {
 
-    /** Checks that there is one checksum a block. */
+    /** Checks that there is one checksum per block. */
     public Payload {
         if ((bytes.length & (Blocks.SIZE - 1)) != 0
                 || checksums.length != bytes.length >>> Blocks.SHIFT) {
@@ -34,14 +33,14 @@ public record Payload(byte[] bytes, int[] checksums) {
         return new Payload(bytes, checksums);
     }
 
-    /** Blocks of zeros. */
+    /** Returns a payload of zeroed blocks. */
     public static Payload zeros(int blocks) {
         int[] checksums = new int[blocks];
         Arrays.fill(checksums, Checksum.ZERO_BLOCK);
         return new Payload(new byte[blocks << Blocks.SHIFT], checksums);
     }
 
-    /** How many blocks. */
+    /** Returns the number of blocks. */
     public int blocks() {
         return checksums.length;
     }
@@ -56,7 +55,9 @@ public record Payload(byte[] bytes, int[] checksums) {
         return -1;
     }
 
-    /** A copy of {@code count} blocks from block {@code from}; the checksums travel along. */
+    /**
+     * Returns {@code count} blocks starting at block {@code from}, with their existing checksums.
+     */
     public Payload slice(int from, int count) {
         if (from == 0 && count == blocks()) {
             return this;
@@ -66,7 +67,7 @@ public record Payload(byte[] bytes, int[] checksums) {
                 Arrays.copyOfRange(checksums, from, from + count));
     }
 
-    /** The same blocks and zeros behind them, {@code count} together. */
+    /** Returns a copy that is padded with zeroed blocks to a total of {@code count}. */
     public Payload extended(int count) {
         int[] all = Arrays.copyOf(checksums, count);
         Arrays.fill(all, checksums.length, count, Checksum.ZERO_BLOCK);

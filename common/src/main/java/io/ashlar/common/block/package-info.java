@@ -1,4 +1,7 @@
-/** Blocks, ranges of blocks and their checksummed payloads (promise P10 starts here). */
+/**
+ * Blocks, block ranges and sets, and checksummed payloads. End-to-end checksums (guarantee P10 in
+ * protocol.md) start here.
+ */
 @NullMarked
 package io.ashlar.common.block;
 

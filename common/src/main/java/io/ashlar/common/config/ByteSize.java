@@ -7,8 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A number of bytes as people write it: {@code 512}, {@code 4KiB}, {@code 2GiB}, {@code 1.5TiB};
- * also {@code 10GB} (powers of ten) and the short {@code 2G} (powers of two, as qemu-img has it).
+ * A size in bytes with a human-readable form, such as {@code 512}, {@code 4KiB}, {@code 2GiB} or
+ * {@code 1.5TiB}. It also parses {@code 10GB} (powers of ten) and {@code 2G} (powers of two, as in
+ * qemu-img).
  *
  * @param bytes not negative
  */
@@ -18,7 +19,7 @@ public record ByteSize(long bytes) {
             Pattern.compile("(\\d+(?:\\.\\d+)?)\\s*([KMGTPE]?)(I?B?)", Pattern.CASE_INSENSITIVE);
     private static final String UNITS = "KMGTPE";
 
-    /** So many always fit a {@code long}. */
+    /** A number with at most this many digits always fits in a {@code long}. */
     private static final int SAFE_DIGITS = 18;
 
     /** Checks the bound. */
@@ -31,8 +32,8 @@ public record ByteSize(long bytes) {
     /**
      * Parses a size.
      *
-     * @throws IllegalArgumentException naming the text, if it is no size, not a whole number of
-     *     bytes, or above 8 EiB
+     * @throws IllegalArgumentException if the text is malformed, is not a whole number of bytes, or
+     *     is 8 EiB or more
      */
     public static ByteSize parse(String text) {
         Matcher m = FORM.matcher(text.strip());
@@ -51,14 +52,17 @@ public record ByteSize(long bytes) {
         }
     }
 
-    /** The first {@link BigDecimal} costs a start 40 ms. */
+    /** Avoids {@link BigDecimal} where possible, because its first use adds 40 ms to start-up. */
     private static long times(String number, long factor) {
         return number.contains(".") || number.length() > SAFE_DIGITS
                 ? new BigDecimal(number).multiply(BigDecimal.valueOf(factor)).longValueExact()
                 : Math.multiplyExact(Long.parseLong(number), factor);
     }
 
-    /** The largest binary unit in which the number has at most two decimals, as {@code 1.5TiB}. */
+    /**
+     * Formats the size in the largest binary unit that fits, rounded to two decimals, as in {@code
+     * 1.5TiB}.
+     */
     @Override
     public String toString() {
         int power = 0;

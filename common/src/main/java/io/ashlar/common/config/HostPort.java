@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * A TCP address as {@code host:port}; IPv6 hosts in brackets.
+ * A TCP address, written as {@code host:port}, with IPv6 hosts in brackets.
  *
- * @param host a name or an address, not empty
- * @param port 0 to 65535; 0 only where a free port is to be picked
+ * @param host a host name or IP address, not empty
+ * @param port 0 to 65535; 0 lets a listener pick a free port
  */
 public record HostPort(String host, int port) {
 
@@ -23,7 +23,7 @@ public record HostPort(String host, int port) {
     /**
      * Parses {@code host:port} or {@code [v6]:port}.
      *
-     * @throws IllegalArgumentException naming the text
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static HostPort parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -46,12 +46,12 @@ public record HostPort(String host, int port) {
         return new InetSocketAddress(host, port);
     }
 
-    /** Whether this stands for all addresses of a machine: to listen on, not to connect to. */
+    /** Whether this is a wildcard address, which can be listened on but not connected to. */
     public boolean isWildcard() {
         return host.equals("*") || literal().filter(InetAddress::isAnyLocalAddress).isPresent();
     }
 
-    /** Whether this leads from each machine to itself, as far as the text tells. */
+    /** Whether this is a loopback address or a well-known name for one. Names are not resolved. */
     public boolean isLoopback() {
         String name = host.toLowerCase(Locale.ROOT);
         return name.equals("localhost")
@@ -62,12 +62,12 @@ public record HostPort(String host, int port) {
                 || literal().filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
-    /** Whether the host is an address, not a name. */
+    /** Whether the host is an IP address and not a name. */
     public boolean isLiteral() {
         return literal().isPresent();
     }
 
-    /** The host if it is an address; names are not looked up. */
+    /** Returns the host if it is an IP address. Names are not resolved. */
     private Optional<InetAddress> literal() {
         try {
             return Optional.of(InetAddress.ofLiteral(host));

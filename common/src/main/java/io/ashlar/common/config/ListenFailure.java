@@ -3,16 +3,16 @@ package io.ashlar.common.config;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
 
-/** Why nobody can listen on an address, in words for whoever configures it. */
+/** Explains to an operator why an address cannot be listened on. */
 public final class ListenFailure {
 
     private ListenFailure() {}
 
     /**
-     * One sentence with the remedy.
+     * Returns a one-line message with the remedy.
      *
-     * @param address as it was configured
-     * @param cause of the JDK or of Netty, which quotes system calls
+     * @param address the address as it was configured
+     * @param cause the exception from the JDK, or from Netty, whose messages quote the system call
      */
     public static String text(Object address, Throwable cause) {
         String reason =

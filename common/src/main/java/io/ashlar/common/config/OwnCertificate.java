@@ -14,9 +14,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A certificate that is valid now, and the key to it.
+ * This process's currently valid certificate and its private key.
  *
- * @param chain from that of this process to the authority's, which may be left out
+ * @param chain the certificate chain, starting with this process's; the CA certificate may be
+ *     omitted
  * @param key the private key
  */
 record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
@@ -54,7 +55,10 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         return new OwnCertificate(chain, secret);
     }
 
-    /** Whoever renews a certificate writes two files, one after the other. */
+    /**
+     * Checks that the keys form a pair. A renewal replaces two files, so a reload may see only one
+     * of them changed.
+     */
     private static boolean matches(PrivateKey secret, PublicKey publicKey) {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {

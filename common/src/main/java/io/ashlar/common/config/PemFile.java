@@ -20,10 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Certificates and keys as text (RFC 7468), whatever stands between them.
+ * A PEM file (RFC 7468) with certificates or keys. Text between the blocks is ignored.
  *
- * @param path where it was read
- * @param blocks in their order
+ * @param path the file's path, for error messages
+ * @param blocks the blocks, in file order
  */
 record PemFile(Path path, List<Block> blocks) {
 
@@ -35,10 +35,10 @@ record PemFile(Path path, List<Block> blocks) {
     private static final byte[] VERSION_ZERO = {0x02, 0x01, 0x00};
 
     /**
-     * What stands between a BEGIN and its END.
+     * The content between a BEGIN line and its END line.
      *
-     * @param label {@code CERTIFICATE}, {@code PRIVATE KEY}...
-     * @param body in Base64; older forms of keys begin with headers
+     * @param label for example {@code CERTIFICATE} or {@code PRIVATE KEY}
+     * @param body Base64 text; legacy key formats begin with headers
      */
     record Block(String label, String body) {}
 
@@ -52,7 +52,7 @@ record PemFile(Path path, List<Block> blocks) {
         return new PemFile(path, blocks);
     }
 
-    /** All certificates, at least one. */
+    /** Returns all certificates, and fails if there is none. */
     List<X509Certificate> certificates() {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks) {
@@ -76,7 +76,7 @@ record PemFile(Path path, List<Block> blocks) {
         }
     }
 
-    /** The private key to this public one. */
+    /** Returns the file's private key, decoded with the algorithm of this public key. */
     PrivateKey key(PublicKey publicKey) {
         for (Block block : blocks) {
             if (block.label.equals("ENCRYPTED PRIVATE KEY") || block.body.contains("ENCRYPTED")) {
@@ -109,9 +109,9 @@ record PemFile(Path path, List<Block> blocks) {
     }
 
     /**
-     * An {@code RSA PRIVATE KEY} (RFC 8017) or {@code EC PRIVATE KEY} (RFC 5915) as PKCS #8 (RFC
-     * 5208) has it: the same bytes behind the name of the algorithm, with which the public key (RFC
-     * 5280, SubjectPublicKeyInfo) begins as well.
+     * Converts an {@code RSA PRIVATE KEY} (RFC 8017) or {@code EC PRIVATE KEY} (RFC 5915) to PKCS
+     * #8 (RFC 5208). That form prefixes the key with an algorithm identifier, which is copied from
+     * the public key (RFC 5280, SubjectPublicKeyInfo).
      */
     private static byte[] wrapped(byte[] key, byte[] publicKey) {
         int start = contentAt(publicKey, 0);
@@ -144,7 +144,8 @@ record PemFile(Path path, List<Block> blocks) {
     private static byte[] element(byte kind, byte[] content) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(kind);
-        // Distinguished encoding: the length as short as can be. No key needs more than two bytes.
+        // DER requires the shortest encoding of the length. No key needs more than two length
+        // bytes.
         if (content.length > 0xFF) {
             out.write(0x82);
             out.write(content.length >> 8);

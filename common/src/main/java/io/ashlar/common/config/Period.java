@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A span of time as people write it: {@code 30s}, {@code 15min}, {@code 1h}, {@code 1d}, {@code
- * 1w}.
+ * A duration with a human-readable form, such as {@code 30s}, {@code 15min}, {@code 1h}, {@code 1d}
+ * or {@code 1w}.
  *
  * @param seconds at least 1
  */
@@ -17,7 +17,7 @@ public record Period(long seconds) {
     private static final Map<String, Long> UNITS =
             Map.of("s", 1L, "min", 60L, "m", 60L, "h", 3600L, "d", 86_400L, "w", 604_800L);
 
-    /** Those in which it is written, the longest first. */
+    /** The units used for formatting, largest first. */
     private static final List<String> WRITTEN = List.of("w", "d", "h", "min", "s");
 
     /** Checks the bound. */
@@ -30,7 +30,7 @@ public record Period(long seconds) {
     /**
      * Parses a period.
      *
-     * @throws IllegalArgumentException naming the text, if it is none
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static Period parse(String text) {
         Matcher m = FORM.matcher(text.strip());
@@ -41,7 +41,7 @@ public record Period(long seconds) {
         return new Period(Long.parseLong(m.group(1)) * UNITS.getOrDefault(m.group(2), 0L));
     }
 
-    /** In the longest unit of which it is a whole number, as {@code 15min}. */
+    /** Formats the period in the largest unit that divides it, as in {@code 15min}. */
     @Override
     public String toString() {
         for (String unit : WRITTEN) {

@@ -12,8 +12,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves this process with the certificate that was read last. A handshake asks several times, by
- * the name that it got first: the one before the last is kept for those under way.
+ * A key manager that presents the most recently loaded certificate. It also keeps the previous one,
+ * because a handshake in flight continues to use the alias that it was first given.
  */
 final class ReloadableKeyManager extends X509ExtendedKeyManager {
 

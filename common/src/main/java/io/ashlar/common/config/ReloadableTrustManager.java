@@ -11,7 +11,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Believes whom the authority certified that was read last. */
+/** A trust manager that delegates to the most recently loaded CA certificates. */
 final class ReloadableTrustManager extends X509ExtendedTrustManager {
 
     private volatile X509ExtendedTrustManager latest;
@@ -24,7 +24,7 @@ final class ReloadableTrustManager extends X509ExtendedTrustManager {
         latest = next;
     }
 
-    /** Believes whom one of the certificates in a file certified. */
+    /** Returns a trust manager that trusts the CA certificates in a file. */
     static X509ExtendedTrustManager of(PemFile file) {
         List<X509Certificate> certificates = file.certificates();
         try {

@@ -24,12 +24,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A text file that a person wrote, with whatever editor: UTF-8 or UTF-16, with or without a
- * byte-order mark, and any line ends. Everything that people hand us is read here.
+ * Reads a hand-edited text file from any editor: UTF-8 or UTF-16, with or without a byte-order
+ * mark, and with any line endings. All text files that users supply are read through this class.
  *
- * @param path where it was read
- * @param lines without spaces around them; any other space inside is an ordinary one, and what
- *     takes no room is gone
+ * @param path the file's path, for error messages
+ * @param lines the trimmed lines. Tabs and Unicode spaces become plain spaces, and zero-width
+ *     characters are removed
  */
 public record TextFile(Path path, List<String> lines) {
 
@@ -42,7 +42,7 @@ public record TextFile(Path path, List<String> lines) {
             Pattern.compile("[\\x{200B}-\\x{200D}\\x{2060}\\x{FEFF}]");
     private static final Pattern NO_TEXT = Pattern.compile("[\\x00-\\x08\\x0E-\\x1F]");
 
-    /** An encoding and how many bytes its mark takes. */
+    /** An encoding, and the length of its byte-order mark. */
     private record Encoding(Charset charset, int mark) {}
 
     /** Copies the list. */
@@ -53,18 +53,20 @@ public record TextFile(Path path, List<String> lines) {
     /**
      * Reads a file.
      *
-     * @throws StorageException {@code INVALID} naming the file, and the line where there is one
+     * @throws StorageException {@code INVALID}, naming the file and, where it applies, the line
      */
     public static TextFile read(Path path) {
         return of(path, bytes(path));
     }
 
-    /** The same of bytes that came from {@code path} in another way. */
+    /**
+     * Decodes bytes that were already obtained from {@code path}, for example as a script's output.
+     */
     public static TextFile of(Path path, byte[] bytes) {
         return new TextFile(path, lines(path, bytes));
     }
 
-    /** Opens a file that is too long to be read at once; its first bytes tell its encoding. */
+    /** Opens a large file for streaming. The encoding is detected from its first bytes. */
     public static BufferedReader open(Path path) throws IOException {
         InputStream in = new BufferedInputStream(Files.newInputStream(path));
         try {
@@ -126,7 +128,10 @@ public record TextFile(Path path, List<String> lines) {
         return lines.stream().map(TextFile::plain).toList();
     }
 
-    /** UTF-8 has a zero for no character but one that no text has; UTF-16 has them all over. */
+    /**
+     * Detects the encoding. Without a byte-order mark, zero bytes indicate UTF-16, because UTF-8
+     * text has none.
+     */
     private static Encoding encoding(byte[] bytes) {
         int first = at(bytes, 0);
         int second = at(bytes, 1);
@@ -158,7 +163,7 @@ public record TextFile(Path path, List<String> lines) {
         return SPACE.matcher(INVISIBLE.matcher(line).replaceAll("")).replaceAll(" ").strip();
     }
 
-    /** What to throw when the line with this number, from 1, cannot be used. */
+    /** Returns the exception for an invalid line. Lines are numbered from 1. */
     public StorageException wrong(int line, String why) {
         return wrong(path, line, why);
     }

@@ -10,17 +10,19 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What a process proves itself with and whom it believes, from the PEM files of a directory:
+ * A process's TLS identity and trusted certificate authorities, read from the PEM files of a
+ * directory.
  *
  * <ul>
- *   <li>{@code cert.pem}: its certificate, with those between it and the authority behind it
- *   <li>{@code key.pem}: the private key, not encrypted
- *   <li>{@code ca.pem}: signs the certificates of this cluster's processes and of nothing else: who
- *       has one is trusted with all data
- *   <li>{@code client-ca.pem}: signs the certificates of NBD clients; without it they have none
+ *   <li>{@code cert.pem}: its certificate, followed by any intermediate certificates
+ *   <li>{@code key.pem}: its unencrypted private key
+ *   <li>{@code ca.pem}: the CA for this cluster's processes. It must sign nothing else, because any
+ *       certificate that it signs gives access to all data
+ *   <li>{@code client-ca.pem}: the CA for NBD clients. Without this file, clients need no
+ *       certificate
  * </ul>
  *
- * <p>They can be read again while connections are made with them. Thread-safe.
+ * <p>The files can be reloaded while connections are being made. Thread-safe.
  */
 public final class TlsFiles implements Reloadable {
 
@@ -43,13 +45,13 @@ public final class TlsFiles implements Reloadable {
     /**
      * Reads the files.
      *
-     * @throws StorageException {@code INVALID} naming the file that cannot be used, and why
+     * @throws StorageException {@code INVALID}, naming the unusable file and the cause
      */
     public static TlsFiles in(Path directory) {
         return new TlsFiles(directory);
     }
 
-    /** All files or none: a new certificate is of no use with the old key. */
+    /** Reloads all files or none, because a new certificate does not work with the old key. */
     @Override
     public String readAgain() {
         if (clientsHaveCertificates() != clientAuthority.isPresent()) {
@@ -82,22 +84,24 @@ public final class TlsFiles implements Reloadable {
         return ReloadableTrustManager.of(PemFile.read(directory.resolve(name)));
     }
 
-    /** How often they were read again: what was proved before that may no longer count. */
+    /**
+     * Returns the number of reloads. TLS state that was cached before a reload must be discarded.
+     */
     public int readings() {
         return readings.get();
     }
 
-    /** Proves who this process is. */
+    /** Returns the key manager with this process's certificate. */
     public X509ExtendedKeyManager keyManager() {
         return key;
     }
 
-    /** Believes the processes of this cluster. */
+    /** Returns the trust manager for this cluster's processes. */
     public X509ExtendedTrustManager trustManager() {
         return authority;
     }
 
-    /** Believes NBD clients, if they have certificates. */
+    /** Returns the trust manager for NBD clients, if they need certificates. */
     public Optional<X509ExtendedTrustManager> clientTrustManager() {
         return clientAuthority.map(latest -> latest);
     }

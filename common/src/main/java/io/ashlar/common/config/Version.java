@@ -1,9 +1,9 @@
 package io.ashlar.common.config;
 
-/** Which version of Ashlar this is. */
+/** The version of Ashlar. */
 public final class Version {
 
-    /** As the build names it, without what it adds to unfinished ones. */
+    /** The Maven project version, without a SNAPSHOT suffix. */
     public static final String CURRENT = "0.1.0";
 
     private Version() {}

@@ -1,6 +1,6 @@
 /**
- * What people write: sizes and addresses, parsed strictly and printed the same way, and files of
- * any editor.
+ * Parses and formats user-supplied configuration: sizes, periods, addresses, text files and TLS
+ * certificates.
  */
 @NullMarked
 package io.ashlar.common.config;

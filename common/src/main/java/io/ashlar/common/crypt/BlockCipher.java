@@ -3,13 +3,14 @@ package io.ashlar.common.crypt;
 import io.ashlar.common.block.Payload;
 
 /**
- * Stands between the bytes that clients see and those that mirrors keep. Not thread-safe.
+ * Converts between the plaintext that clients see and the blocks that mirrors store. Not
+ * thread-safe.
  *
- * <p>What a volume never had stays zeros: mirrors need not keep it.
+ * <p>A block that was never written reads as zeros, so mirrors need not store it.
  */
 public interface BlockCipher {
 
-    /** Of a volume that is not encrypted. */
+    /** The identity cipher, for volumes that are not encrypted. */
     BlockCipher NONE =
             new BlockCipher() {
                 @Override
@@ -24,13 +25,13 @@ public interface BlockCipher {
             };
 
     /**
-     * What is to be kept of whole blocks.
+     * Encrypts whole blocks, and computes the checksums of the result.
      *
-     * @param first the place in the volume of the first one
-     * @param plain stays as it is, and may become part of the result
+     * @param first the index of the first block in the volume
+     * @param plain not modified, but the result may share this array
      */
     Payload seal(long first, byte[] plain);
 
-    /** What clients see of blocks that are kept. */
+    /** Decrypts stored blocks. {@code first} is the index of the first block in the volume. */
     byte[] open(long first, Payload kept);
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Where the text of master keys comes from: a private file, or a script that prints it. A script
- * asks a key management service, so that no disk has the keys.
+ * Obtains the text of the master keys from a private file, or from a script that prints it. A
+ * script can query a key management service, so that the keys are never on disk.
  */
 final class KeySource {
 
@@ -29,8 +29,8 @@ final class KeySource {
     /**
      * Reads the file, or runs it if it begins with {@code #!}.
      *
-     * @param timeout with a script
-     * @throws StorageException {@code INVALID} naming the file
+     * @param timeout the time limit for a script
+     * @throws StorageException {@code INVALID}, naming the file
      */
     static TextFile read(Path path, Duration timeout) {
         TextFile file = TextFile.read(path);
@@ -52,7 +52,7 @@ final class KeySource {
         try {
             return Files.getPosixFilePermissions(path);
         } catch (UnsupportedOperationException e) {
-            return Set.of(); // a file system without such permissions
+            return Set.of(); // the file system has no POSIX permissions
         } catch (IOException e) {
             throw invalid(path, "cannot be read: " + Reason.of(e), e);
         }

@@ -3,10 +3,11 @@ package io.ashlar.common.crypt;
 import java.util.regex.Pattern;
 
 /**
- * Which master key, as it may be said anywhere: as text {@code NAME:PRINT}.
+ * The non-secret identifier of a master key, written as {@code NAME:PRINT}.
  *
- * @param name as people call it
- * @param print tells the key from others that have or had its name, and nothing else of it
+ * @param name the name that the operator gave the key
+ * @param print a fingerprint, which distinguishes keys with the same name and reveals nothing about
+ *     the key
  */
 public record MasterId(String name, String print) {
 
@@ -26,9 +27,9 @@ public record MasterId(String name, String print) {
     }
 
     /**
-     * Reads what {@link #toString} writes.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException if it is something else
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static MasterId parse(String text) {
         int colon = text.indexOf(':');

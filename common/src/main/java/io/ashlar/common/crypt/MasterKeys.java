@@ -26,18 +26,18 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The master keys of a file, as they were read last. Each line names one and has its 32 bytes in
- * hexadecimal digits or in base 64; new volumes' keys are wrapped by the first. Thread-safe.
+ * The master keys most recently loaded from a file. Each line has a name and a 32-byte key, in
+ * hexadecimal or Base64. The first key wraps the keys of new volumes. Thread-safe.
  *
  * <pre>
- * # name   key
- * 2027     6f1c...
- * 2026     a09b...
+ * # name  key
+ * 2027    6f1c...
+ * 2026    a09b...
  * </pre>
  */
 public final class MasterKeys implements Reloadable {
 
-    /** Of who has none: no encrypted volume can be used. */
+    /** An empty set of keys, with which no encrypted volume can be used. */
     public static final MasterKeys NONE = new MasterKeys(Optional.empty(), Map.of());
 
     private static final Duration SCRIPT_TIME = Duration.ofSeconds(30);
@@ -58,9 +58,9 @@ public final class MasterKeys implements Reloadable {
     }
 
     /**
-     * Reads a file, or what a script prints.
+     * Loads the keys from a file, or from the output of a script.
      *
-     * @throws StorageException {@code INVALID} naming the file, and the line where there is one
+     * @throws StorageException {@code INVALID}, naming the file and, where it applies, the line
      */
     public static MasterKeys open(Path path) {
         return new MasterKeys(Optional.of(path), read(path));
@@ -74,7 +74,7 @@ public final class MasterKeys implements Reloadable {
             String line = COMMENT.matcher(file.lines().get(i)).replaceFirst("").strip();
             if (!line.isEmpty()) {
                 String[] words = SPACES.split(line, 2);
-                // The line itself is not repeated: logs are no place for keys.
+                // Never quote the line: it could leak a key into a log.
                 if (words.length < 2 || !MasterId.isName(words[0])) {
                     throw file.wrong(
                             i + 1, "is not 'NAME KEY', the name of letters, digits, '.', '_', '-'");
@@ -100,7 +100,7 @@ public final class MasterKeys implements Reloadable {
                             ? HexFormat.of().parseHex(text)
                             : Base64.getDecoder().decode(text);
         } catch (IllegalArgumentException e) {
-            bytes = new byte[0]; // its message has a part of the key
+            bytes = new byte[0]; // not rethrown: its message quotes part of the key
         }
         if (bytes.length != KEY_BYTES) {
             throw file.wrong(
@@ -110,7 +110,7 @@ public final class MasterKeys implements Reloadable {
         return new SecretKeySpec(bytes, "AES");
     }
 
-    /** Of a random key nothing can be learnt from this. */
+    /** Computes a fingerprint, which reveals nothing about a random key. */
     private static String print(SecretKeySpec key) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -123,9 +123,9 @@ public final class MasterKeys implements Reloadable {
     }
 
     /**
-     * Wraps a key by the first master key.
+     * Wraps a volume key with the first master key.
      *
-     * @throws StorageException {@code LOCKED} if there is none
+     * @throws StorageException {@code LOCKED} if there is no master key
      */
     public WrappedKey wrap(VolumeKey key) {
         Map.Entry<MasterId, SecretKeySpec> master = first();
@@ -147,12 +147,12 @@ public final class MasterKeys implements Reloadable {
         }
     }
 
-    /** All that are here. */
+    /** Returns the ids of all loaded keys. */
     public Set<MasterId> ids() {
         return Set.copyOf(keys.keySet());
     }
 
-    /** The one that wraps what is new. */
+    /** Returns the id of the key that wraps new volume keys. */
     public MasterId current() {
         return first().getKey();
     }
@@ -166,10 +166,11 @@ public final class MasterKeys implements Reloadable {
     }
 
     /**
-     * The key inside.
+     * Unwraps a volume key.
      *
-     * @param subject for the message
-     * @throws StorageException {@code LOCKED} if the master key is not here, or is another one
+     * @param subject describes the key's owner in error messages
+     * @throws StorageException {@code LOCKED} if the master key is missing or different, or the
+     *     wrapped key is damaged
      */
     public VolumeKey unwrap(WrappedKey wrapped, String subject) {
         String name = wrapped.master().name();
@@ -201,7 +202,7 @@ public final class MasterKeys implements Reloadable {
         }
     }
 
-    /** A key that has another name by now is still the one. */
+    /** Looks up by fingerprint, so that a renamed key is still found. */
     private static @Nullable SecretKeySpec byPrint(
             Map<MasterId, SecretKeySpec> keys, String print) {
         return keys.entrySet().stream()

@@ -4,12 +4,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256, for checksums of texts and for names made of other names. */
+/** Computes SHA-256, for checksums of text and for derived names. */
 public final class Sha256 {
 
     private Sha256() {}
 
-    /** A new one. */
+    /** Returns a new digest. */
     public static MessageDigest digest() {
         try {
             return MessageDigest.getInstance("SHA-256");

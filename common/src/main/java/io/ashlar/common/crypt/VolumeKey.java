@@ -4,10 +4,10 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** The key of one volume and of all its clones, as it is while it is in use: in memory only. */
+/** The unwrapped encryption key of a volume and all its clones. It exists only in memory. */
 public final class VolumeKey {
 
-    /** Two keys of AES-256: one for the blocks and one for their places. */
+    /** Two AES-256 keys: the data key and the tweak key of XTS. */
     static final int BYTES = 64;
 
     private final UUID id;
@@ -18,7 +18,7 @@ public final class VolumeKey {
         this.secret = secret;
     }
 
-    /** One that nobody else has. */
+    /** Generates a new random key. */
     public static VolumeKey random() {
         byte[] secret = new byte[BYTES];
         new SecureRandom().nextBytes(secret);
@@ -33,7 +33,7 @@ public final class VolumeKey {
         return secret;
     }
 
-    /** A cipher for one thread. */
+    /** Returns a new cipher, for use by one thread. */
     public BlockCipher cipher() {
         return new XtsBlocks(new Xts(secret));
     }

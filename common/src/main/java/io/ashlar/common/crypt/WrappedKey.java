@@ -3,11 +3,11 @@ package io.ashlar.common.crypt;
 import java.util.UUID;
 
 /**
- * A volume's key as it may be kept anywhere: only who has the master key can use it.
+ * A volume key that is encrypted with a master key, and is therefore safe to store anywhere.
  *
- * @param id of the key inside: it stays when the key is wrapped anew
- * @param master which key has to open it
- * @param sealed the key, encrypted and authenticated together with {@code id}; in base 64
+ * @param id the id of the volume key, which does not change when the key is rewrapped
+ * @param master the master key that unwraps it
+ * @param sealed the encrypted key in Base64, authenticated together with {@code id}
  */
 public record WrappedKey(UUID id, MasterId master, String sealed) {
 
@@ -21,9 +21,9 @@ public record WrappedKey(UUID id, MasterId master, String sealed) {
     }
 
     /**
-     * Reads what {@link #toString} writes.
+     * Parses the output of {@link #toString}.
      *
-     * @throws IllegalArgumentException if it is something else
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static WrappedKey parse(String text) {
         String[] words = text.split(" ", 3);

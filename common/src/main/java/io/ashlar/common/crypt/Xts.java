@@ -9,14 +9,14 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * AES-256-XTS (IEEE 1619) of data units that are whole AES blocks. The JDK has no XTS, but AES in
- * the processor's own instructions. Not thread-safe.
+ * AES-256-XTS (IEEE 1619) for data units that consist of whole AES blocks. The JDK has no XTS mode,
+ * so this builds on its hardware-accelerated AES. Not thread-safe.
  */
 final class Xts {
 
     private static final int BLOCK = 16;
 
-    /** x^128 in the field of the masks: x^7 + x^2 + x + 1. */
+    /** The reduction of x^128 in GF(2^128): x^7 + x^2 + x + 1. */
     private static final long CARRY = 0x87;
 
     private static final VarHandle WORDS =
@@ -28,7 +28,7 @@ final class Xts {
     private final byte[] unitNumber = new byte[BLOCK];
     private final byte[] tweak = new byte[BLOCK];
 
-    /** With the key for data, and that for places behind it. */
+    /** Takes the data key, followed by the tweak key. */
     Xts(byte[] keys) {
         encrypting = aes(Cipher.ENCRYPT_MODE, keys, 0);
         decrypting = aes(Cipher.DECRYPT_MODE, keys, 0);
@@ -46,7 +46,7 @@ final class Xts {
         }
     }
 
-    /** Encrypts the data unit with this number, which lies at the same place in both arrays. */
+    /** Encrypts the data unit with this number, at the same offset in both arrays. */
     void encrypt(long unit, byte[] plain, byte[] sealed, int at, int length) {
         pass(encrypting, unit, plain, sealed, at, length);
     }
@@ -68,7 +68,7 @@ final class Xts {
         }
     }
 
-    /** Adds to each AES block the first mask times x to the power of its place. */
+    /** XORs AES block j with the tweak multiplied by x^j. */
     private void masked(byte[] in, byte[] out, int at, int length) {
         long low = (long) WORDS.get(tweak, 0);
         long high = (long) WORDS.get(tweak, Long.BYTES);

@@ -5,7 +5,9 @@ import io.ashlar.common.block.Checksum;
 import io.ashlar.common.block.Payload;
 import java.util.Arrays;
 
-/** Blocks in AES-256-XTS: each is a data unit, numbered by its place in the volume. */
+/**
+ * Encrypts blocks with AES-256-XTS. Each block is a data unit, numbered by its index in the volume.
+ */
 record XtsBlocks(Xts xts) implements BlockCipher {
 
     private static final byte[] ZEROS = new byte[Blocks.SIZE];
@@ -30,7 +32,10 @@ record XtsBlocks(Xts xts) implements BlockCipher {
         return plain;
     }
 
-    /** No block that was written is kept as zeros: that would take 2^32768 attempts. */
+    /**
+     * All-zero ciphertext marks an unwritten block. A written block encrypts to zeros with a
+     * probability of 2^-32768.
+     */
     private static boolean hole(Payload kept, int block) {
         int at = block << Blocks.SHIFT;
         return kept.checksums()[block] == Checksum.ZERO_BLOCK

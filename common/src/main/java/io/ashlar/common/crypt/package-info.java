@@ -1,4 +1,4 @@
-/** Encryption at rest: volumes' keys, the master keys that wrap them, and the cipher of blocks. */
+/** Encryption at rest: volume keys, the master keys that wrap them, and the block cipher. */
 @NullMarked
 package io.ashlar.common.crypt;
 

@@ -8,12 +8,15 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 
-/** What a failure says for people: the JDK's own texts name classes, or a file and nothing else. */
+/**
+ * Describes exceptions for users. The JDK's own messages often consist only of a class name or a
+ * file name.
+ */
 public final class Reason {
 
     private Reason() {}
 
-    /** The failure in words, with the file if it names one. */
+    /** Returns a readable description, including the file if the exception names one. */
     public static String of(Throwable failure) {
         return switch (failure) {
             case UncheckedIOException wrapped when wrapped.getCause() != null ->

@@ -1,8 +1,9 @@
 package io.ashlar.common.error;
 
 /**
- * An operating failure with a code and a message that names the thing and the remedy. Caught only
- * at a loop or handler boundary, where it becomes an outcome or marks a mirror or device failed.
+ * An operational failure, with an error code and a message that names the object concerned and the
+ * remedy. It is caught only at the boundary of a loop or handler, where it becomes a result or
+ * marks a mirror or device as failed.
  */
 public final class StorageException extends RuntimeException {
 
@@ -10,19 +11,19 @@ public final class StorageException extends RuntimeException {
 
     private final ErrorCode code;
 
-    /** A failure that Ashlar found itself. */
+    /** Creates a failure that Ashlar detected itself. */
     public StorageException(ErrorCode code, String message) {
         super(message);
         this.code = code;
     }
 
-    /** A failure of something below: a disk, a connection, a library. */
+    /** Creates a failure caused by a disk, a connection or a library. */
     public StorageException(ErrorCode code, String message, Throwable cause) {
         super(message, cause);
         this.code = code;
     }
 
-    /** Why. */
+    /** Returns the error code. */
     public ErrorCode code() {
         return code;
     }

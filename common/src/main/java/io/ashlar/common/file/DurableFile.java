@@ -15,30 +15,32 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Files that a power cut leaves whole: with their old content or with the new one. */
+/**
+ * Replaces files atomically and durably. After a power loss, a file has either its old or its new
+ * content.
+ */
 public final class DurableFile {
 
-    /** What is to be in a file. */
+    /** Supplies the content of a file. */
     public interface Content {
-        /** Writes all of it, and leaves the stream open. */
+        /** Writes the whole content, and leaves the stream open. */
         void writeTo(OutputStream out) throws IOException;
     }
 
     private DurableFile() {}
 
     /**
-     * Makes a file, or replaces what is in it, as a whole; durable when this returns. Meanwhile
-     * {@code NAME.next} lies beside it; one that a crash left there is overwritten.
+     * Creates or replaces a file atomically. It is durable when this method returns. The temporary
+     * file is {@code NAME.next} in the same directory; one left by a crash is overwritten.
      */
     public static void replace(Path file, String text) throws IOException {
         replace(file, out -> out.write(text.getBytes(UTF_8)));
     }
 
-    /** The same for content of any length. */
+    /** Creates or replaces a file atomically, with streamed content. */
     public static void replace(Path file, Content content) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".next");
-        // 1. The whole content is durable under another name. 2. It gets its name. 3. That is
-        // durable, too.
+        // 1. Write and sync a temporary file. 2. Rename it. 3. Sync the directory.
         try (FileChannel channel = FileChannel.open(next, CREATE, TRUNCATE_EXISTING, WRITE);
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel))) {
             content.writeTo(out);
@@ -49,7 +51,7 @@ public final class DurableFile {
         syncNames(file.toAbsolutePath().resolveSibling(""));
     }
 
-    /** Returns when all names in {@code directory} are on stable storage as they are now. */
+    /** Syncs a directory, so that its current entries are durable. */
     public static void syncNames(Path directory) throws IOException {
         try (FileChannel names = FileChannel.open(directory, READ)) {
             names.force(true);

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Directories with all that is in them. */
+/** Recursive operations on directories. */
 public final class FileTree {
 
     private FileTree() {}
 
-    /** Deletes a file or a directory and everything below it, if it is there. */
+    /** Deletes a file, or a directory recursively, if it exists. */
     public static void delete(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;

@@ -10,12 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Why a directory cannot be used, in words for whoever can change that. */
+/** Explains to an operator why a directory cannot be used. */
 public final class UnusableDirectory {
 
     private UnusableDirectory() {}
 
-    /** An {@code IO} failure that names the directory, what is in the way, and the remedy. */
+    /** Returns an {@code IO} failure that names the directory, the cause and the remedy. */
     public static StorageException because(Path directory, IOException cause) {
         return because(directory, cause, System.getProperty("user.name", "another user"));
     }
@@ -56,7 +56,7 @@ public final class UnusableDirectory {
                 : Reason.of(cause);
     }
 
-    /** A file, or the directory above it that exists. */
+    /** Returns the file if it exists, and otherwise its nearest existing ancestor. */
     private static Path nearestExisting(Path file) {
         Path found = file;
         while (!Files.exists(found) && found.getParent() != null) {

@@ -1,4 +1,7 @@
-/** What the JDK has no single call for. */
+/**
+ * File operations that the JDK lacks: durable replacement, recursive deletion, and readable errors
+ * for directories.
+ */
 @NullMarked
 package io.ashlar.common.file;
 

@@ -3,8 +3,8 @@ package io.ashlar.common.id;
 import java.util.UUID;
 
 /**
- * Identifies a cluster: drawn when its metadata group is first formed. Parts of different clusters
- * refuse each other.
+ * Identifies a cluster. It is chosen when the metadata group is first formed. Processes of
+ * different clusters refuse to work together.
  *
  * @param value a random UUID
  */

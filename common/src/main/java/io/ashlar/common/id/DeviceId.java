@@ -3,7 +3,7 @@ package io.ashlar.common.id;
 import java.util.UUID;
 
 /**
- * Identifies a device: drawn when the device is formatted, so a replaced device is another device.
+ * Identifies a device. It is chosen when the device is formatted, so a replacement has a new id.
  *
  * @param value a random UUID
  */

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The ids that tables know to have been given out. What a device holds under another one is newer
- * than the tables, or of a group that went on after they were written: it must not be given up.
+ * The ids that the mapping tables know to have been allocated. Garbage collection must keep data
+ * with any other id: it is newer than the tables, or comes from an earlier metadata group that kept
+ * running after they were exported.
  *
- * @param below the next one to give out; 0 if nothing is known
- * @param but ranges which an earlier group may have used
+ * @param below the next id to allocate; 0 if no id is known
+ * @param but excluded ranges, which an earlier metadata group may have used
  */
 public record KnownIds(long below, List<Range> but) {
 
-    /** Nothing is known. */
+    /** The empty set. */
     public static final KnownIds NONE = below(0);
 
     /** Copies the list. */
@@ -22,7 +23,7 @@ public record KnownIds(long below, List<Range> but) {
         but = List.copyOf(but);
     }
 
-    /** From {@code first} to the one before {@code next}. */
+    /** The ids from {@code first}, inclusive, to {@code next}, exclusive. */
     public record Range(long first, long next) {
 
         private boolean has(long id) {
@@ -30,12 +31,12 @@ public record KnownIds(long below, List<Range> but) {
         }
     }
 
-    /** All below an id. */
+    /** Returns the set of all ids below {@code next}. */
     public static KnownIds below(long next) {
         return new KnownIds(next, List.of());
     }
 
-    /** Exactly these. */
+    /** Returns the set of exactly these ids. */
     public static KnownIds only(Collection<Long> ids) {
         List<Range> gaps = new ArrayList<>();
         long next = 0;
@@ -46,12 +47,12 @@ public record KnownIds(long below, List<Range> but) {
         return new KnownIds(next, gaps);
     }
 
-    /** Whether it is one of them. */
+    /** Whether the set contains this id. */
     public boolean has(long id) {
         return id < below && but.stream().noneMatch(range -> range.has(id));
     }
 
-    /** Whether any id can be known. */
+    /** Whether the set can contain any id. */
     public boolean any() {
         return below > 0;
     }

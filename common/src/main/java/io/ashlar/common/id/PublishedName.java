@@ -3,14 +3,14 @@ package io.ashlar.common.id;
 import java.util.Optional;
 
 /**
- * A volume as a node asks for it that it is published to, {@code VOLUME:NUMBER}: no other client
- * can mean that publication.
+ * The export name {@code VOLUME:NUMBER}, with which a node attaches a volume that is published to
+ * it. The number identifies the node's publication.
  *
- * @param number of the publication, above zero
+ * @param number the publication's number, above zero
  */
 public record PublishedName(String volume, long number) {
 
-    /** The two parts; empty if {@code name} has not this form. */
+    /** Parses an export name, or returns empty if it does not have this form. */
     public static Optional<PublishedName> of(String name) {
         int at = name.lastIndexOf(':');
         String number = name.substring(at + 1);

@@ -2,10 +2,12 @@ package io.ashlar.common.id;
 
 import java.util.Optional;
 
-/** How people name a snapshot: {@code VOLUME@SNAPSHOT}. Neither part has an {@code @}. */
+/** The full name of a snapshot, {@code VOLUME@SNAPSHOT}. Neither part contains an {@code @}. */
 public record SnapshotName(String volume, String snapshot) {
 
-    /** The two parts; empty if {@code name} is the name of a volume. */
+    /**
+     * Parses a full snapshot name, or returns empty if it has no {@code @} and so names a volume.
+     */
     public static Optional<SnapshotName> of(String name) {
         int at = name.indexOf('@');
         return at < 0

@@ -1,7 +1,7 @@
 package io.ashlar.common.id;
 
 /**
- * Identifies a volume: what a client attaches.
+ * Identifies a volume: a block device that clients attach.
  *
  * @param value a positive number, allocated by the metadata catalog and never reused
  */

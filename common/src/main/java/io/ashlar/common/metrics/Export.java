@@ -1,6 +1,6 @@
 package io.ashlar.common.metrics;
 
-/** Something that others can read until it is closed. */
+/** A running metrics endpoint. Closing it stops the endpoint. */
 public interface Export extends AutoCloseable {
 
     @Override

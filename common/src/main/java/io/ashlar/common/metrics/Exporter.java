@@ -4,19 +4,20 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * Answers scrapers over HTTP with what this process exports through JMX. Found as a service, so
- * that only the module that implements it knows the scraper's libraries.
+ * Serves this process's JMX metrics over HTTP, for Prometheus. It is loaded with {@code
+ * ServiceLoader}, so that only the implementing module depends on the Prometheus libraries.
  */
 public interface Exporter {
 
     /**
-     * Listens on that address alone, until closed.
+     * Listens on this address until the result is closed.
      *
-     * @param fill returns when JMX has the metrics; called before a scrape is answered
-     * @throws IOException if the address cannot be had
+     * @param fill called before a scrape is answered; returns once the metrics are registered with
+     *     JMX
+     * @throws IOException if the address cannot be bound
      */
     Export serve(InetSocketAddress address, Runnable fill) throws IOException;
 
-    /** Does now what the first scrape would have to, and fails as that would. */
+    /** Performs the initialization of the first scrape now, and fails if that scrape would. */
     void prepare();
 }

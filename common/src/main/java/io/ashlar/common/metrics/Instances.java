@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Things of one type that come and go, each shown as it was last read: for what can be read only
- * now and then, on a thread that a scraper must not wait for. One thread updates.
+ * Exports the latest metrics sample of each object of one type, such as each volume. It serves
+ * objects that can only be sampled on their own thread, which a scrape must not wait for. Only one
+ * thread may update it.
  */
 public final class Instances<R extends Record> {
 
@@ -17,14 +18,17 @@ public final class Instances<R extends Record> {
     private final Class<R> shape;
     private final Map<String, AtomicReference<R>> last = new HashMap<>();
 
-    /** Shows nothing yet. */
+    /** Creates an empty set of objects. */
     public Instances(Metrics metrics, String type, Class<R> shape) {
         this.metrics = metrics;
         this.type = type;
         this.shape = shape;
     }
 
-    /** These there are now, by name; others are shown no more. */
+    /**
+     * Replaces all samples, keyed by object name. Objects that are missing from the map are
+     * unregistered.
+     */
     public void update(Map<String, R> now) {
         Set<String> gone = new HashSet<>(last.keySet());
         gone.removeAll(now.keySet());

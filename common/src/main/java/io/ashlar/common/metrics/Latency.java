@@ -4,8 +4,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts how long something takes, for ever, in a few buckets. One thread at a time writes, any may
- * read: counting costs no atomic instruction. A reader may see the last few counts late.
+ * A cumulative latency histogram with fixed buckets. It allows one writer at a time and any number
+ * of readers, so recording needs no atomic instruction. A reader may see the latest counts with a
+ * delay.
  */
 public final class Latency {
 
@@ -27,10 +28,10 @@ public final class Latency {
 
     private final AtomicLongArray counts = new AtomicLongArray(SUM + 1);
 
-    /** Nothing was counted yet. */
+    /** Creates an empty histogram. */
     public Latency() {}
 
-    /** It took so long once more. */
+    /** Records one duration. */
     public void took(long nanos) {
         int bucket = 0;
         while (bucket < BOUND_NANOS.length && nanos > BOUND_NANOS[bucket]) {
@@ -40,7 +41,7 @@ public final class Latency {
         counts.setOpaque(SUM, counts.getPlain(SUM) + nanos);
     }
 
-    /** What was counted until now. */
+    /** Returns the current counts. */
     public Counted counted() {
         long[] within = new long[BOUNDS.size()];
         long all = 0;
@@ -52,15 +53,15 @@ public final class Latency {
     }
 
     /**
-     * A reading.
+     * A sample of the histogram.
      *
-     * @param within how many took no longer than each of the bounds; the last counts all
-     * @param seconds that all of them took
+     * @param within for each bucket, the number of durations up to its bound; the last is the total
+     * @param seconds the sum of all durations
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Counted(long[] within, double seconds) {
 
-        /** How many there were. */
+        /** Returns the number of recorded durations. */
         public long count() {
             return within[within.length - 1];
         }

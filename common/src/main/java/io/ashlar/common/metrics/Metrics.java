@@ -13,12 +13,12 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 
 /**
- * The metrics of one process and their JMX export. Thread-safe.
+ * The metrics of one process, and their export through JMX. Thread-safe.
  *
- * <p>What the process has once lies in a {@linkplain #registry() registry}, under names as {@code
- * part.subject.what}, for example {@code nbd.requests.write}. What it has many of, volumes for
- * example, has an MBean each ({@link #show}), whose name a scraper can split into labels: {@code
- * ashlar:type=volume,name="db"}. Units end a name where there is one.
+ * <p>Process-wide metrics are in the {@linkplain #registry() registry}, with names such as {@code
+ * nbd.requests.write}. Objects with many instances, such as volumes, have one MBean each ({@link
+ * #show}). A scraper can split its name into labels: {@code ashlar:type=volume,name="db"}. A
+ * metric's name ends with its unit, if it has one.
  */
 public final class Metrics implements AutoCloseable {
 
@@ -28,17 +28,20 @@ public final class Metrics implements AutoCloseable {
     private final MetricRegistry registry = new MetricRegistry();
     private final Map<ObjectName, RecordBean> shown = new HashMap<>();
 
-    /** Made by the export: the first use of JMX takes a quarter of a second. */
+    /** Created on export, because the first use of JMX takes a quarter of a second. */
     private Optional<JmxReporter> reporter = Optional.empty();
 
     private boolean closed;
 
-    /** Makes a registry that is not exported until {@link #export()}. */
+    /** Creates a registry that is not exported until {@link #export()} is called. */
     public Metrics() {}
 
-    /** Begins the export through the platform's MBean server, unless it has begun or ended. */
+    /**
+     * Starts the export through the platform's MBean server. Does nothing if it has already
+     * started, or is closed.
+     */
     public void export() {
-        exportTo(ManagementFactory.getPlatformMBeanServer()); // without the lock: it may take long
+        exportTo(ManagementFactory.getPlatformMBeanServer()); // slow, so outside the lock
     }
 
     private synchronized void exportTo(MBeanServer server) {
@@ -52,16 +55,16 @@ public final class Metrics implements AutoCloseable {
         shown.forEach(this::register);
     }
 
-    /** Where parts register their meters. */
+    /** Returns the registry for process-wide metrics. */
     public MetricRegistry registry() {
         return registry;
     }
 
     /**
-     * Shows one of many things of a type, in place of an earlier one of that name.
+     * Registers the metrics of one object, and replaces any with the same type and name.
      *
      * @param name any text
-     * @param reading called by any thread whenever somebody looks; must not wait
+     * @param reading supplies a sample on every read, from any thread; must not block
      */
     public synchronized <R extends Record> void show(
             String type, String name, Class<R> shape, Supplier<R> reading) {
@@ -74,7 +77,7 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    /** Shows it no more. */
+    /** Unregisters the metrics of one object. */
     public synchronized void hide(String type, String name) {
         hide(objectName(type, name));
     }
@@ -113,7 +116,7 @@ public final class Metrics implements AutoCloseable {
         }
     }
 
-    /** Ends the export. */
+    /** Stops the export. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -25,15 +25,15 @@ import javax.management.openmbean.SimpleType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a record as an MBean: its components are the attributes, under their own names. All
- * attributes that are asked for together come from one reading.
+ * Exposes a record as an MBean, with one attribute for each component. Attributes that are
+ * requested together come from the same sample.
  */
 final class RecordBean implements DynamicMBean {
 
-    /** In the data of a {@link Latency}, beside the bounds: how long all took, in seconds. */
+    /** The item of a {@link Latency} histogram with the sum of all durations, in seconds. */
     private static final String SUM = "sum";
 
-    /** Likewise how many there were, which is what the last bucket counts. */
+    /** The item with the number of durations, which equals the last bucket. */
     private static final String COUNT = "count";
 
     private static final ClassValue<Shape> SHAPES =
@@ -54,7 +54,7 @@ final class RecordBean implements DynamicMBean {
         this.reading = reading;
     }
 
-    /** What is the same for all readings of one kind. */
+    /** The reflection data of one record type, shared by all its MBeans. */
     private static final class Shape {
 
         final Map<String, RecordComponent> components = new LinkedHashMap<>();
@@ -63,7 +63,7 @@ final class RecordBean implements DynamicMBean {
         Shape(Class<?> type) {
             List<MBeanAttributeInfo> attributes = new ArrayList<>();
             for (RecordComponent component : type.getRecordComponents()) {
-                component.getAccessor().setAccessible(true); // records of other packages' own
+                component.getAccessor().setAccessible(true); // the record may not be public
                 components.put(component.getName(), component);
                 boolean latency = component.getType() == Latency.Counted.class;
                 attributes.add(
@@ -133,7 +133,7 @@ final class RecordBean implements DynamicMBean {
         return value(reading.get(), component);
     }
 
-    /** Null for a latency of which nothing was counted: it would be many zeros for a scraper. */
+    /** Returns null for an empty histogram, so that a scrape omits its many zero values. */
     private static @Nullable Object value(Record now, RecordComponent component) {
         try {
             Object value = component.getAccessor().invoke(now);

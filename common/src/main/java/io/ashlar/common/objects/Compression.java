@@ -1,17 +1,18 @@
 package io.ashlar.common.objects;
 
-/** Makes bytes fewer. Found as a service. Thread-safe. */
+/** Compresses and decompresses data. It is loaded with {@code ServiceLoader}. Thread-safe. */
 public interface Compression {
 
-    /** Compresses. */
+    /** Returns the compressed form of these bytes. */
     byte[] compress(byte[] bytes);
 
     /**
-     * Restores what was compressed.
+     * Decompresses data.
      *
-     * @param from where it begins
-     * @param size of the result
-     * @throws IllegalArgumentException if it is not what {@link #compress} made of so many bytes
+     * @param from the offset of the compressed data in the array
+     * @param size the size of the result
+     * @throws IllegalArgumentException if the data is not the output of {@link #compress} for that
+     *     size
      */
     byte[] decompress(byte[] compressed, int from, int size);
 }

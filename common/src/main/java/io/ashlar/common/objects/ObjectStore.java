@@ -5,35 +5,38 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Keeps objects by name. An object is there as a whole or not at all, also when a writer dies.
- * Names have parts between slashes. Thread-safe.
+ * Stores named objects. A write is atomic, even if the writer crashes. Names are paths separated by
+ * slashes. Thread-safe.
  *
- * <p>Failures are {@link StorageException}s. {@code NOT_FOUND} means that the store says that one
- * object does not exist, and nothing else. {@code IO} means that the store works but cannot return
- * one object, for example because of a bad sector or an archive tier. {@code NO_SPACE} means that
- * the store is full. A write or deletion that failed may have taken effect.
+ * <p>Failures are {@link StorageException}s. {@code NOT_FOUND} means only that the store reports a
+ * particular object as missing. {@code IO} means that the store works but cannot return one object,
+ * for example because of a bad sector or an archive tier. {@code NO_SPACE} means that the store is
+ * full. A failed write or deletion may still have taken effect.
  */
 public interface ObjectStore extends AutoCloseable {
 
-    /** An object in a list. */
+    /** One object in a listing. */
     record Entry(String name, long bytes, Instant modified) {}
 
-    /** A whole object; {@code NOT_FOUND} if there is none. */
+    /** Reads a whole object. Fails with {@code NOT_FOUND} if it does not exist. */
     byte[] read(String name);
 
-    /** So many bytes of an object; {@code CORRUPT} if it has fewer. */
+    /** Reads a range of an object. Fails with {@code CORRUPT} if the object is too short. */
     byte[] read(String name, long offset, int length);
 
-    /** Makes an object, or replaces it. */
+    /** Creates or replaces an object. */
     void write(String name, byte[] bytes);
 
-    /** Makes an object unless there is one of that name; whether it did. */
+    /** Creates an object unless it exists, and returns whether it did so. */
     boolean create(String name, byte[] bytes);
 
-    /** Those whose names begin so, in order. */
+    /** Lists the objects whose names have this prefix, sorted by name. */
     List<Entry> list(String prefix);
 
-    /** The first parts of all names that have more than one part, in order and without slashes. */
+    /**
+     * Lists the top-level directories: the first segment of each name that has several, sorted and
+     * without slashes.
+     */
     default List<String> directories() {
         return list("").stream()
                 .map(Entry::name)
@@ -43,10 +46,10 @@ public interface ObjectStore extends AutoCloseable {
                 .toList();
     }
 
-    /** Deletes an object, if it is there. */
+    /** Deletes an object, if it exists. */
     void delete(String name);
 
-    /** Deletes those of the objects that are there, in any order. */
+    /** Deletes those of the objects that exist, in any order. */
     default void deleteAll(List<String> names) {
         names.forEach(this::delete);
     }

@@ -2,12 +2,12 @@ package io.ashlar.common.objects;
 
 import java.net.URI;
 
-/** Opens stores of one kind. Found as a service. */
+/** Opens object stores of one kind. It is loaded with {@code ServiceLoader}. */
 public interface ObjectStores {
 
-    /** The scheme of the addresses that it opens, for example {@code s3}. */
+    /** Returns the URI scheme that it handles, for example {@code s3}. */
     String scheme();
 
-    /** Opens a store; nothing is asked of it yet. */
+    /** Opens a store, without sending a request to it. */
     ObjectStore open(URI address);
 }

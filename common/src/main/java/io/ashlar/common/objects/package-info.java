@@ -1,6 +1,6 @@
 /**
- * Stores of objects outside a cluster. Libraries for them are known only to modules that are found
- * as services.
+ * Interfaces for object stores outside the cluster, which hold backups. Their implementations are
+ * loaded as services, so that only those modules depend on client libraries.
  */
 @NullMarked
 package io.ashlar.common.objects;

@@ -1,19 +1,19 @@
 package io.ashlar.common.rpc;
 
-/** A call that failed, with what its caller is told. */
+/** A failed gRPC call, with the status and message for the caller. */
 public final class CallFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
     private final Status status;
 
-    /** With a message for people. */
+    /** Creates a failure with a human-readable message. */
     public CallFailure(Status status, String message) {
         super(message);
         this.status = status;
     }
 
-    /** How it failed. */
+    /** Returns the gRPC status. */
     public Status status() {
         return status;
     }

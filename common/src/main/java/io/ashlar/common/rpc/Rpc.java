@@ -3,30 +3,30 @@ package io.ashlar.common.rpc;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Serves and makes gRPC's plain calls, one message each way, over unix sockets. Thread-safe. */
+/** Serves and makes unary gRPC calls over Unix domain sockets. Thread-safe. */
 public interface Rpc {
 
-    /** What answers calls, many at once, each on a thread of its own. */
+    /** Handles calls concurrently, each on its own thread. */
     @FunctionalInterface
     interface Service {
 
         /**
-         * Answers a call.
+         * Handles a call.
          *
-         * @param method as {@code package.Service/Method}
-         * @throws CallFailure for the caller; {@code UNIMPLEMENTED} if there is no such method
+         * @param method the full name, as {@code package.Service/Method}
+         * @throws CallFailure the error for the caller; {@code UNIMPLEMENTED} for an unknown method
          */
         byte[] call(String method, byte[] request);
     }
 
-    /** A socket that answers, until closed: then it waits a moment for calls under way. */
+    /** A listening socket. Closing it waits briefly for calls in flight. */
     interface Server extends AutoCloseable {
 
         @Override
         void close();
     }
 
-    /** A connection to such a socket; calls throw {@link CallFailure}. */
+    /** A connection to a server. Failed calls throw {@link CallFailure}. */
     interface Client extends Service, AutoCloseable {
 
         @Override
@@ -34,16 +34,16 @@ public interface Rpc {
     }
 
     /**
-     * Listens on a socket, in the place of one that nobody listens on any more.
+     * Listens on a socket, and replaces a stale socket file.
      *
-     * @throws io.ashlar.common.error.StorageException naming the socket if it cannot be had
+     * @throws io.ashlar.common.error.StorageException if the socket cannot be bound
      */
     Server serve(Path socket, Service service);
 
     /**
-     * Connects when it is called first.
+     * Returns a client that connects on its first call.
      *
-     * @param timeout for an answer
+     * @param timeout the time limit for each call
      */
     Client connect(Path socket, Duration timeout);
 }

@@ -1,34 +1,34 @@
 package io.ashlar.common.rpc;
 
-/** How a call may fail; the numbers are gRPC's. */
+/** The gRPC status codes of failed calls. */
 public enum Status {
-    /** The caller gave up. */
+    /** The caller cancelled the call. */
     CANCELLED(1),
-    /** Something that nobody foresaw. */
+    /** An unexpected error. */
     UNKNOWN(2),
-    /** The request can never succeed as it is. */
+    /** The request is invalid, whatever the state of the system. */
     INVALID_ARGUMENT(3),
-    /** It took too long; it may still be carried out. */
+    /** The call timed out. It may still take effect. */
     DEADLINE_EXCEEDED(4),
-    /** What it names is not there. */
+    /** The requested object does not exist. */
     NOT_FOUND(5),
-    /** It is there, and is not as the request wants it. */
+    /** The object exists, and is incompatible with the request. */
     ALREADY_EXISTS(6),
-    /** The caller may not. */
+    /** The caller lacks permission. */
     PERMISSION_DENIED(7),
-    /** No room for it. */
+    /** There is not enough capacity. */
     RESOURCE_EXHAUSTED(8),
-    /** Something else has to be done first. */
+    /** The system is not in the state that the call requires. */
     FAILED_PRECONDITION(9),
-    /** Another call is in its way: again later. */
+    /** The call conflicts with another one. Retry later. */
     ABORTED(10),
-    /** A value beyond what is possible. */
+    /** A value is outside the supported range. */
     OUT_OF_RANGE(11),
     /** There is no such method. */
     UNIMPLEMENTED(12),
-    /** A fault in the callee. */
+    /** An internal error in the server. */
     INTERNAL(13),
-    /** Not now: again later. */
+    /** The service is temporarily unavailable. Retry later. */
     UNAVAILABLE(14);
 
     private final int number;
@@ -37,12 +37,12 @@ public enum Status {
         this.number = number;
     }
 
-    /** On the wire. */
+    /** Returns the number used on the wire. */
     public int number() {
         return number;
     }
 
-    /** The one with a number; {@code UNKNOWN} if there is none. */
+    /** Returns the status with this number, or {@code UNKNOWN} if there is none. */
     public static Status of(int number) {
         for (Status status : values()) {
             if (status.number == number) {

@@ -1,6 +1,6 @@
 /**
- * Calls between processes of one machine by gRPC. Its libraries are known only to the module that
- * is found as a service.
+ * Interfaces for gRPC calls between processes on one machine. The implementation is loaded as a
+ * service, so that only its module depends on the gRPC libraries.
  */
 @NullMarked
 package io.ashlar.common.rpc;

@@ -6,11 +6,11 @@ import java.util.function.DoubleSupplier;
 
 /**
  * Exponential backoff with jitter, for one retry loop. The ceiling of the delay doubles with each
- * failure, up to a limit. Each delay is drawn from the upper half below its ceiling, so that
+ * failure, up to a limit. Each delay is random, between half the ceiling and the ceiling, so that
  * callers that failed together do not retry together. Not thread-safe.
  *
- * <p>A loop that waits calls {@link #next}. A loop that polls calls {@link #failed} and {@link
- * #ready}, with nanoseconds of any monotonic clock.
+ * <p>A loop that sleeps calls {@link #next}. A loop that polls calls {@link #failed} and {@link
+ * #ready}, with nanoseconds of a monotonic clock.
  */
 public final class Backoff {
 
@@ -23,7 +23,7 @@ public final class Backoff {
     private long failedAt;
 
     /**
-     * Begins without a failure.
+     * Creates a backoff with no recorded failure.
      *
      * @param first the ceiling of the first delay
      * @param limit the ceiling of every delay
@@ -33,9 +33,9 @@ public final class Backoff {
     }
 
     /**
-     * The same with a given source of jitter, for tests and simulations.
+     * Creates a backoff with a given source of jitter, for tests and simulations.
      *
-     * @param random numbers from 0 (half of the ceiling) to 1 (the ceiling)
+     * @param random supplies numbers from 0 (half of the ceiling) to 1 (the ceiling)
      */
     public Backoff(Duration first, Duration limit, DoubleSupplier random) {
         if (!first.isPositive() || limit.compareTo(first) < 0) {
@@ -52,7 +52,10 @@ public final class Backoff {
         return jitter(ceilingNanos, random.getAsDouble());
     }
 
-    /** A random delay in the upper half below a ceiling, for loops with a schedule of their own. */
+    /**
+     * Returns a random delay between half the ceiling and the ceiling, for loops with their own
+     * schedule.
+     */
     public static Duration jitter(Duration ceiling) {
         return jitter(ceiling.toNanos(), ThreadLocalRandom.current().nextDouble());
     }

@@ -3,13 +3,13 @@ package io.ashlar.common.time;
 import java.time.Duration;
 
 /**
- * Arithmetic for a daemon's start. {@link Duration} multiplies and divides by {@code BigDecimal},
- * whose first use takes 50 ms.
+ * Duration arithmetic for start-up code. {@link Duration} multiplies and divides with {@code
+ * BigDecimal}, whose first use takes 50 ms.
  */
 public final class Durations {
     private Durations() {}
 
-    /** So many parts of a duration, rounded down to nanoseconds. */
+    /** Multiplies a duration by a fraction, rounding down to nanoseconds. */
     public static Duration times(Duration duration, long numerator, long denominator) {
         return Duration.ofNanos(Math.multiplyExact(duration.toNanos(), numerator) / denominator);
     }

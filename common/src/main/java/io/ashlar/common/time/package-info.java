@@ -1,4 +1,4 @@
-/** When timers are due. */
+/** Retry backoff and duration arithmetic. */
 @NullMarked
 package io.ashlar.common.time;
 

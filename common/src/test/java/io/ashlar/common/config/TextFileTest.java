@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same lines, whatever saved them. */
+/** A text file yields the same lines in every encoding and with any line endings. */
 class TextFileTest {
 
     private static final List<String> LINES = List.of("a b", "", "zürich = 1", "");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates and keys, in the forms in which people have them. */
+/** Tests loading and reloading certificates and keys in their common formats. */
 class TlsFilesTest {
 
     private static final char[] PASSWORD = "changeit".toCharArray();
@@ -149,7 +149,7 @@ class TlsFilesTest {
                         .getEncoded());
     }
 
-    /** The last element of a PKCS #8 key, which goes up to its end. */
+    /** Returns the last element of a PKCS #8 key, which extends to the end of the encoding. */
     private static byte[] octets(byte[] pkcs8) {
         for (int at = 0; at < pkcs8.length; at++) {
             int size = pkcs8.length - at;

@@ -32,26 +32,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What the metadata group answers to a {@link Command} or a {@link Query}. */
+/** The metadata group's answer to a {@link Command} or a {@link Query}. */
 public sealed interface Answer {
 
-    /** Done, nothing to say. */
+    /** The command succeeded and has no result. */
     record Done() implements Answer {}
 
     /**
-     * Refused, for a reason that a person can act on.
+     * The request was refused.
      *
-     * @param message names the thing and the remedy
+     * @param message names the object concerned and the remedy, for an operator
      */
     record Rejected(ErrorCode code, String message) implements Answer {}
 
     /** The server is registered. */
     record Registered(ClusterId cluster) implements Answer {}
 
-    /** The volume was made, or shown. */
+    /** The volume that was created, changed or queried. */
     record Volume(VolumeView view) implements Answer {}
 
-    /** The snapshots of a request, in the order in which it named them. */
+    /**
+     * A list of snapshots. The answer to {@code PlanSnapshots} has them in the order of the
+     * request.
+     */
     record Snapshots(List<SnapshotRow> snapshots) implements Answer {
 
         /** Copies the list. */
@@ -60,7 +63,7 @@ public sealed interface Answer {
         }
     }
 
-    /** Schedules of snapshots, the oldest first. */
+    /** Snapshot schedules, oldest first. */
     record Schedules(List<ScheduleRow> schedules) implements Answer {
 
         /** Copies the list. */
@@ -70,7 +73,7 @@ public sealed interface Answer {
     }
 
     /**
-     * Jobs, the oldest first, with living runners and last good backups.
+     * Jobs, oldest first, with the live runners and the last good backups.
      *
      * @param nowMillis the leader's clock, in ms since 1970; 0 if it has only just been elected
      */
@@ -85,62 +88,63 @@ public sealed interface Answer {
     }
 
     /**
-     * The lease is the caller's.
+     * The caller holds the lease.
      *
-     * @param view the volume's rows, frozen for all but the holder of {@code epoch}
+     * @param view the volume's rows; only the lease holder of {@code epoch} can change their
+     *     in-sync sets
      */
     record LeaseGranted(long epoch, VolumeView view) implements Answer {}
 
-    /** One result a change, in order. */
+    /** One result for each change, in the order of the request. */
     record MembersChanged(List<MemberResult> results) implements Answer {}
 
     /**
-     * What became of one {@link Command.MemberChange}.
+     * The result of one {@link Command.MemberChange}.
      *
      * @param applied whether the preconditions held
-     * @param leaseEpoch of the volume now, 0 if the volume is gone
-     * @param row the extent's row now (after the change, or as it stood against it); for a volume
-     *     that is gone, the change's extent has no row and the list is empty
+     * @param leaseEpoch the volume's current epoch; 0 if the volume no longer exists
+     * @param row the extent's current row, whether the change was applied or not; empty if the
+     *     volume no longer exists
      */
     record MemberResult(boolean applied, long leaseEpoch, List<ExtentRow> row) {}
 
     /**
-     * Living volumes in order of their names.
+     * Volumes that are not deleted, sorted by name.
      *
-     * @param health of each volume, in the same order; empty if it was not asked for, or the leader
-     *     cannot tell
-     * @param next the name after which there may be more; empty if these are all
+     * @param health the health of each volume, in the same order; empty if it was not requested, or
+     *     the leader cannot provide it
+     * @param next the name after which the next page starts; empty on the last page
      */
     record Volumes(List<VolumeRow> volumes, List<VolumeHealth> health, String next)
             implements Answer {
 
-        /** All there are. */
+        /** Creates a complete list. */
         public Volumes(List<VolumeRow> volumes, List<VolumeHealth> health) {
             this(volumes, health, "");
         }
 
-        /** All there are, without their health. */
+        /** Creates a complete list without health. */
         public Volumes(List<VolumeRow> volumes) {
             this(volumes, List.of());
         }
 
-        /** The health of one, if it was asked for. */
+        /** Returns the health of the volume at this index, if it was requested. */
         public Optional<VolumeHealth> healthOf(int index) {
             return index < health.size() ? Optional.of(health.get(index)) : Optional.empty();
         }
 
-        /** Their names. */
+        /** Returns the name of each volume by its id. */
         public Map<VolumeId, String> names() {
             return volumes.stream().collect(Collectors.toMap(VolumeRow::id, VolumeRow::name));
         }
     }
 
     /**
-     * Servers in order of their names, with their devices.
+     * Servers sorted by name, with their devices.
      *
-     * @param usage of each device, in the same order
-     * @param reports what living servers have said last, if it was asked for
-     * @param problems of servers, if they were asked for
+     * @param usage the space allocated on each device, in the order of {@code devices}
+     * @param reports the last heartbeat report of each live server, if details were requested
+     * @param problems the problems of servers and schedules, if details were requested
      */
     record Servers(
             List<ServerRow> servers,
@@ -150,7 +154,7 @@ public sealed interface Answer {
             List<Problem> problems)
             implements Answer {
 
-        /** What the tables say. */
+        /** Creates an answer without reports and problems. */
         public Servers(List<ServerRow> servers, List<DeviceRow> devices, List<Usage> usage) {
             this(servers, devices, usage, Map.of(), List.of());
         }
@@ -162,16 +166,16 @@ public sealed interface Answer {
     }
 
     /**
-     * The heartbeat was counted.
+     * The answer to a server's heartbeat.
      *
-     * @param registered false if the server or this process of it is unknown: register again
+     * @param registered false if the server or this process is unknown, and must register again
      * @param sessionTerm how long the session lasts without another heartbeat
-     * @param handovers what the server is to hand over
+     * @param handovers the volumes that the server must hand over
      * @param copyBytesPerSecond this server's share of the cluster's copy budget; 0 for no limit
-     * @param warning what is wrong with the server, for its log; empty if nothing is known
-     * @param snapshots volumes that the server coordinates and of which snapshots are to be taken
-     * @param reconnects volumes whose clients are to connect anew
-     * @param notice empty if the leader cannot say what has changed: the server asks for all
+     * @param warning a problem of this server, for its log; empty if there is none
+     * @param snapshots volumes that the server coordinates and that have planned snapshots
+     * @param reconnects volumes whose clients must reconnect
+     * @param notice which queries the server should repeat; if empty, it must poll all of them
      */
     record Heard(
             boolean registered,
@@ -184,7 +188,7 @@ public sealed interface Answer {
             Optional<Notice> notice)
             implements Answer {
 
-        /** Without a notice. */
+        /** Creates an answer without a notice. */
         public Heard(
                 boolean registered,
                 Duration sessionTerm,
@@ -204,7 +208,7 @@ public sealed interface Answer {
                     Optional.empty());
         }
 
-        /** Nothing is wrong. */
+        /** Creates an answer without a warning. */
         public Heard(
                 boolean registered,
                 Duration sessionTerm,
@@ -213,7 +217,7 @@ public sealed interface Answer {
             this(registered, sessionTerm, handovers, copyBytesPerSecond, "");
         }
 
-        /** Nothing is to be done. */
+        /** Creates an answer without snapshots or reconnects. */
         public Heard(
                 boolean registered,
                 Duration sessionTerm,
@@ -237,7 +241,7 @@ public sealed interface Answer {
             reconnects = List.copyOf(reconnects);
         }
 
-        /** The same with something to do. */
+        /** Returns a copy with the work that the leader keeps in memory for this server. */
         public Heard with(
                 List<Handover> toHandOver, List<Reconnect> toReconnect, Optional<Notice> toAsk) {
             return new Heard(
@@ -253,10 +257,10 @@ public sealed interface Answer {
     }
 
     /**
-     * A volume's clients are to connect anew.
+     * A request that a volume's clients reconnect.
      *
-     * @param number of the request; each server heeds it once
-     * @param awaited servers that have yet to do it
+     * @param number identifies the request; each server acts on it once
+     * @param awaited the servers that have not acted on it yet
      */
     record Reconnect(VolumeId volume, long number, List<ServerId> awaited) implements Answer {
 
@@ -267,26 +271,29 @@ public sealed interface Answer {
     }
 
     /**
-     * A volume is to be handed over.
+     * A request to hand a volume over to another server.
      *
-     * @param epoch under which it is held now
-     * @param from its holder
-     * @param to who is to have it
+     * @param epoch the epoch of the current lease
+     * @param from the current lease holder
+     * @param to the next lease holder
      */
     record Handover(VolumeId volume, long epoch, ServerId from, ServerId to) implements Answer {}
 
     /**
-     * Which mirrors have their location on a server.
+     * The mirrors placed on a server and their snapshots. The server uses this for garbage
+     * collection.
      *
-     * @param mirrors their ids
-     * @param knownMirrors those that were ever placed: a device drops what is among them, and not
-     *     listed; nothing where mirrors are not listed
-     * @param snapshots of the volumes of these mirrors; one that is not named has none
-     * @param knownSnapshots the same for snapshots
-     * @param snapshotsEnded for the next {@code ListMirrors}
-     * @param mirrorsGone the same
-     * @param ended in an incremental answer, which lists no {@code snapshots}: those that have
-     *     ended since the earlier answer, on any server
+     * @param mirrors the ids of the mirrors
+     * @param knownMirrors all mirror ids that were ever allocated. A device deletes a mirror only
+     *     if it is known and not listed. Empty if this answer does not list mirrors
+     * @param snapshots the snapshots of these mirrors' volumes; a volume without an entry has none
+     * @param knownSnapshots like {@code knownMirrors}, for snapshots
+     * @param snapshotsEnded the number of snapshots removed so far, to pass to the next {@code
+     *     ListMirrors}
+     * @param mirrorsGone the number of mirrors removed so far, to pass to the next {@code
+     *     ListMirrors}
+     * @param ended in an incremental answer, which lists no {@code snapshots}: the snapshots
+     *     removed since the previous answer, on any server
      */
     record MirrorsOn(
             List<MirrorId> mirrors,
@@ -298,7 +305,7 @@ public sealed interface Answer {
             Map<VolumeId, Set<SnapshotId>> ended)
             implements Answer {
 
-        /** An answer that is not incremental. */
+        /** Creates an answer that is not incremental. */
         public MirrorsOn(
                 List<MirrorId> mirrors,
                 KnownIds knownMirrors,
@@ -316,12 +323,14 @@ public sealed interface Answer {
                     Map.of());
         }
 
-        /** Without a word on snapshots. */
+        /** Creates an answer that lists only mirrors. */
         public MirrorsOn(List<MirrorId> mirrors, KnownIds knownMirrors) {
             this(mirrors, knownMirrors, Map.of(), KnownIds.NONE, 0, 0);
         }
 
-        /** Nothing is listed: there is nothing to drop that was not at the last time. */
+        /**
+         * Returns an answer that lists nothing, because nothing was removed since the previous one.
+         */
         public static MirrorsOn unchanged(long snapshotsEnded, long mirrorsGone) {
             return new MirrorsOn(
                     List.of(), KnownIds.NONE, Map.of(), KnownIds.NONE, snapshotsEnded, mirrorsGone);
@@ -347,15 +356,16 @@ public sealed interface Answer {
     }
 
     /**
-     * The state of the group.
+     * The status of the cluster and its metadata group.
      *
-     * @param peers as {@code id@host:port}
-     * @param leader id of the leading peer
-     * @param extentsBelowPolicy extents with fewer mirrors in sync and within reach than they
-     *     should have
-     * @param extentsMoving extents of which a mirror is being replaced or moved
-     * @param volumesDegraded volumes with such extents; the first few are among the problems
-     * @param problems what an operator should know of
+     * @param peers the metadata peers, as {@code id@host:port}
+     * @param leader the id of the leader
+     * @param extentsBelowPolicy extents with fewer reachable in-sync mirrors than their policy
+     *     requires
+     * @param extentsMoving extents with a mirror that is being replaced or moved
+     * @param volumesDegraded volumes with an extent below policy; the first ten are listed in
+     *     {@code problems}
+     * @param problems conditions that need an operator's attention
      */
     record Status(
             ClusterId cluster,
@@ -372,7 +382,7 @@ public sealed interface Answer {
             List<Problem> problems)
             implements Answer {
 
-        /** Of a group in which nothing is wrong, or that does not say. */
+        /** Creates a status without degraded volumes or problems. */
         public Status(
                 ClusterId cluster,
                 List<String> peers,
@@ -401,9 +411,9 @@ public sealed interface Answer {
     }
 
     /**
-     * What has happened, the oldest first.
+     * Cluster events, as {@code ashlar events} shows them, oldest first.
      *
-     * @param next where to go on reading
+     * @param next the event number from which to continue reading
      */
     record News(List<NewsRow> rows, long next) implements Answer {
 
@@ -414,9 +424,9 @@ public sealed interface Answer {
     }
 
     /**
-     * A part of a copy of the tables.
+     * One part of a copy of the tables.
      *
-     * @param last whether no part comes after it
+     * @param last whether this is the final part
      */
     record TablePart(List<TableRow> rows, boolean last) implements Answer {
 
@@ -427,9 +437,9 @@ public sealed interface Answer {
     }
 
     /**
-     * What a peer of the group can apply.
+     * The feature level of a metadata peer.
      *
-     * @param events the highest {@code Event.level()} that it knows
+     * @param events the highest {@code Event.level()} that the peer can apply
      */
     record Abilities(int events) implements Answer {}
 }

@@ -25,86 +25,92 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What the metadata group can be asked to do. Each is checked and planned on the leader; what
- * follows from it is replicated as events. Every command may be sent again after an unknown
- * outcome: a repetition gets the first answer or a {@code CONFLICT}, never a second effect.
+ * A request to change the mapping tables. The leader validates each command and replicates the
+ * result as events.
+ *
+ * <p>Every command is idempotent, so it may be sent again after an unknown outcome. A repetition
+ * gets the first answer or a {@code CONFLICT}, and never takes effect twice.
  */
 public sealed interface Command {
 
     /**
-     * Makes a volume of zeros.
+     * Creates a volume that reads as zeros.
      *
-     * @param request drawn by the caller: the same request twice makes one volume
-     * @param extentBytes 0 for the default (16 GiB)
+     * @param request an idempotency key chosen by the caller: repeating it creates no second volume
+     * @param extentBytes the extent size; 0 for the default of 16 GiB
      */
     record CreateVolume(
             UUID request, String name, long sizeBytes, long extentBytes, VolumePolicy policy)
             implements Command {}
 
     /**
-     * Gives a volume more bytes, which read as zeros; it never shrinks. Its coordinator begins a
-     * new epoch for them within a second or two, without an error at its clients; those that attach
-     * after that see the new size.
+     * Grows a volume; the new bytes read as zeros. Volumes never shrink. The coordinator starts a
+     * new epoch within a second or two, without errors for its clients. Clients that attach after
+     * that see the new size.
      *
-     * @param sizeBytes in all, a multiple of 512; at once answered if it is what the volume has
+     * @param sizeBytes the new total size, a multiple of 512; the current size has no effect
      */
     record GrowVolume(VolumeId volume, long sizeBytes) implements Command {}
 
     /**
-     * Has a volume kept otherwise: with more or fewer mirrors, or other limits. Its coordinator
-     * begins a new epoch for that, without an error at its clients. Answered with {@code Volume}.
+     * Changes a volume's policy: its number of mirrors, its limits, or the wrapping of its key.
+     * Unless only the wrapping changes, the coordinator starts a new epoch, without errors for its
+     * clients. Answered with {@code Volume}.
      *
-     * @param expected the policy that the caller saw; {@code CONFLICT} if it is another now
+     * @param expected the policy that the caller read; {@code CONFLICT} if it has changed since
      */
     record ConfigureVolume(VolumeId volume, VolumePolicy expected, VolumePolicy next)
             implements Command {}
 
     /**
-     * Lets a node use a volume, and nobody else but nodes that share it. Answered with {@code
-     * Volume}, whose row has the publication. Before a client has attached with that, one that had
-     * the volume may go on.
+     * Grants a node access to a volume. Only nodes that a volume is published to may use it.
+     * Answered with {@code Volume}, whose row contains the publication. An earlier client may keep
+     * working until a client has attached under the new publication.
      *
-     * @param node any name that is unique among those that use volumes
-     * @param shared whether others may have it at the same time, and agree
+     * @param node any name that is unique among the nodes that use volumes
+     * @param shared whether other nodes that also ask for sharing may use the volume at the same
+     *     time
      */
     record PublishVolume(String volume, String node, boolean readOnly, boolean shared)
             implements Command {}
 
     /**
-     * Takes that back; from all nodes, if the name is empty.
+     * Revokes a node's access to a volume, or that of all nodes if {@code node} is empty.
      *
-     * @param number of the publication that is meant: a later one of the node stays; 0 for any
+     * @param number the publication to revoke, so that a later one for the same node stays; 0 for
+     *     any
      */
     record UnpublishVolume(String volume, String node, long number) implements Command {}
 
     /**
-     * Ends a volume; its mirrors are dropped by their servers.
+     * Deletes a volume. Its servers then delete its mirrors.
      *
-     * @param force also while a live coordinator holds its lease
-     * @param snapshots also if it has snapshots: they end with it
+     * @param force delete it even if a live coordinator holds its lease, or it is published
+     * @param snapshots also delete its snapshots; otherwise a volume with snapshots is refused
      */
     record DeleteVolume(String name, boolean force, boolean snapshots) implements Command {
 
-        /** Refused if it has snapshots. */
+        /** Creates a command that is refused if the volume has snapshots. */
         public DeleteVolume(String name, boolean force) {
             this(name, force, false);
         }
     }
 
     /**
-     * Plans snapshots of volumes. Their coordinators take them within a second or so; {@code
-     * SnapshotRow.taken} tells. Answered with {@code Snapshots}.
+     * Plans snapshots of volumes. Their coordinators take them within about a second, and {@code
+     * SnapshotRow.taken} then returns true. Answered with {@code Snapshots}.
      *
-     * @param request drawn by the caller: the same request twice makes them once
-     * @param atMillis when by the caller's clock, in ms since 1970; for people only
-     * @param together whether all show one instant, and are taken all or none; else each volume has
-     *     its own
+     * @param request an idempotency key chosen by the caller: repeating it plans no further
+     *     snapshots
+     * @param atMillis the caller's clock, in ms since 1970; for display only
+     * @param together whether the snapshots form a group: all show the same instant, and either all
+     *     or none are taken
      */
     record PlanSnapshots(
             UUID request, List<WantedSnapshot> snapshots, long atMillis, boolean together)
             implements Command {
 
-        /** Each at an instant of its own. */
+        /** Creates a command for independent snapshots. */
         public PlanSnapshots(UUID request, List<WantedSnapshot> snapshots, long atMillis) {
             this(request, snapshots, atMillis, false);
         }
@@ -115,13 +121,14 @@ public sealed interface Command {
         }
     }
 
-    /** A snapshot to be, by the names of its volume and its own. */
+    /** The volume and the name of a snapshot to create. */
     record WantedSnapshot(String volume, String name) {}
 
     /**
-     * A coordinator's word that a snapshot is on stable storage on every required mirror.
+     * A coordinator reports that a snapshot is durable on every required mirror.
      *
-     * @param epoch the lease under which it was taken
+     * @param epoch the lease epoch in which it was taken
+     * @param cuts the snapshot point in each extent
      */
     record SnapshotTaken(VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts)
             implements Command {
@@ -133,10 +140,10 @@ public sealed interface Command {
     }
 
     /**
-     * A coordinator's word how far it is with a snapshot of a group. Answered with those of the
-     * group, and {@code NOT_FOUND} if it was given up.
+     * A coordinator reports its progress on a snapshot that belongs to a group. Answered with the
+     * group's snapshots, or with {@code NOT_FOUND} if the group was abandoned.
      *
-     * @param epoch the lease under which it is
+     * @param epoch the coordinator's lease epoch
      * @param stage READY or HOLDING
      */
     record AdvanceSnapshot(
@@ -144,18 +151,19 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * Ends a snapshot that cannot be taken, and the others of its group.
+     * Abandons a snapshot that cannot be taken, and the others in its group.
      *
-     * @param reason for people
+     * @param reason shown to operators
      */
     record GiveUpSnapshot(VolumeId volume, SnapshotId snapshot, String reason) implements Command {}
 
     /**
-     * Has snapshots taken again and again, of several volumes at one instant; or changes the
-     * schedule that these volumes have with this period. Answered with {@code Schedules}.
+     * Creates a schedule that takes snapshots periodically, of all its volumes at the same instant.
+     * If these volumes already have a schedule with this period, it is changed. Answered with
+     * {@code Schedules}.
      *
-     * @param atSeconds after midnight UTC, where the rhythm begins
-     * @param keep so many of each volume
+     * @param atSeconds one of the due times, in seconds after midnight UTC
+     * @param keep the number of snapshots to keep for each volume
      */
     record SetSchedule(List<String> volumes, Period every, long atSeconds, int keep)
             implements Command {
@@ -167,24 +175,25 @@ public sealed interface Command {
     }
 
     /**
-     * Ends a schedule.
+     * Removes a snapshot schedule.
      *
-     * @param snapshots also those that it made
+     * @param snapshots also delete the snapshots that it created
      */
     record RemoveSchedule(long schedule, boolean snapshots) implements Command {}
 
     /**
-     * The leader's own: a schedule is due.
+     * Internal to the leader: plans the snapshots of a schedule that is due.
      *
-     * @param moment of its rhythm
-     * @param now by the leader's clock; both in ms since 1970
+     * @param moment the due time, in ms since 1970
+     * @param now the leader's clock, in ms since 1970
      */
     record FireSchedule(long schedule, long moment, long now) implements Command {}
 
     /**
-     * The leader's own: ends a snapshot that a schedule made.
+     * Internal to the leader: deletes a snapshot that a schedule created.
      *
-     * @param device for which it gives way; empty if there are newer ones enough
+     * @param device the nearly full device that caused the deletion; empty if the schedule has
+     *     enough newer snapshots
      */
     record ExpireSnapshot(VolumeId volume, SnapshotId snapshot, String device) implements Command {}
 
@@ -192,7 +201,7 @@ public sealed interface Command {
      * Creates a job, or changes the one that these volumes have for this store. Answered with
      * {@code Jobs}.
      *
-     * @param atMillis by the caller's clock, in ms since 1970
+     * @param atMillis the caller's clock, in ms since 1970
      */
     record SetJob(List<String> volumes, Recurrence recurrence, BackupTask task, long atMillis)
             implements Command {
@@ -202,63 +211,66 @@ public sealed interface Command {
         }
     }
 
-    /** Removes a job and its snapshots, also during a run. Done if there is no such job. */
+    /** Removes a job and its snapshots, even during a run. Succeeds if the job does not exist. */
     record RemoveJob(long job) implements Command {}
 
     /**
-     * Asks for a run without waiting for the due time.
+     * Requests a run without waiting for the due time.
      *
-     * @param epoch that the caller saw; a run of a later epoch satisfies the request
+     * @param epoch the job epoch that the caller read; a run in a later epoch satisfies the request
      */
     record RequestJob(long job, long epoch) implements Command {}
 
     /**
-     * The leader's own: gives a job to an idle runner in the next epoch, and plans its snapshots.
+     * Internal to the leader: assigns a job to an idle runner in the next epoch, and plans its
+     * snapshots.
      *
-     * @param epoch of the job's last run
-     * @param now by the leader's clock, in ms since 1970
+     * @param epoch the epoch of the job's last run
+     * @param now the leader's clock, in ms since 1970
      */
     record StartJob(long job, long epoch, long runner, long now) implements Command {}
 
     /**
-     * A runner has ended a run; its remaining snapshots are deleted. {@code FENCED} if the job has
-     * another epoch.
+     * A runner reports the end of a run, whose remaining snapshots are deleted. Refused with {@code
+     * FENCED} if the job is in another epoch.
      *
-     * @param complete whether all backups are stored; else the run is repeated
-     * @param failure what went wrong; empty if nothing did
+     * @param complete whether all backups are stored; otherwise the run is retried
+     * @param failure the error message; empty if there was no error
      */
     record EndJob(long job, long epoch, boolean complete, String failure) implements Command {}
 
     /**
-     * Records a stored backup as its volume's last good one, unless that is of a later snapshot.
+     * Records a stored backup as its volume's last good one, unless a backup of a later snapshot is
+     * already recorded.
      *
-     * @param job that made it, whose snapshot of the volume is deleted; 0 for a manual backup
-     * @param epoch of that job's run; {@code FENCED} if the run has ended
+     * @param job the job that made the backup, whose snapshot of the volume is deleted; 0 for a
+     *     manual backup
+     * @param epoch the epoch of that job's run; {@code FENCED} if the run has ended
      */
     record RecordBackup(BackupRow backup, long job, long epoch) implements Command {}
 
     /**
-     * Begins the session of a runner.
+     * Starts a runner's session.
      *
-     * @param runner drawn by the process; above 0
+     * @param runner a positive id chosen by the process
      */
     record RegisterRunner(long runner, String name) implements Command {}
 
     /**
-     * Ends the session of a runner. Its job loses its snapshots, and is due again at once.
+     * Ends a runner's session. The snapshots of its job are deleted, and the job is due again at
+     * once.
      *
-     * @param expired whether the leader missed its heartbeats; else it is stopping
+     * @param expired true if its heartbeats stopped, false if it is shutting down
      */
     record RemoveRunner(long runner, boolean expired) implements Command {}
 
     /**
-     * Makes a volume that has what a snapshot shows, at once and without copying it. Answered with
-     * {@code Volume}.
+     * Creates a clone of a snapshot, without copying data. Answered with {@code Volume}.
      *
-     * @param request drawn by the caller: the same request twice makes one volume
-     * @param volume of which the snapshot is
-     * @param name of the new volume
-     * @param sizeBytes 0 for the snapshot's; what it has beyond that reads as zeros
+     * @param request an idempotency key chosen by the caller: repeating it creates no second volume
+     * @param volume the name of the snapshot's volume
+     * @param name the name of the clone
+     * @param sizeBytes 0 for the snapshot's size; bytes beyond that size read as zeros
      */
     record CloneSnapshot(
             UUID request,
@@ -270,21 +282,21 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * A coordinator's word that a clone has all that it inherited on stable storage of its own.
+     * A coordinator reports that a clone has durably copied all data from its parent snapshot.
      *
-     * @param epoch the lease under which it was copied
+     * @param epoch the lease epoch in which the data was copied
      */
     record OriginCopied(VolumeId volume, long epoch) implements Command {}
 
     /**
-     * Ends a snapshot; devices give its space back by and by. What clones inherit from it stays
-     * until they have copied it.
+     * Deletes a snapshot. Devices reclaim its space in the background. If it has clones, its data
+     * stays until they have copied it.
      */
     record DeleteSnapshot(String volume, String name) implements Command {}
 
     /**
-     * Announces a process of a server, its addresses and devices; begins its session. Leases of the
-     * server's earlier processes become free.
+     * Registers a server process with its addresses and devices, and starts its session. The leases
+     * of the server's earlier processes become available.
      */
     record RegisterServer(
             ServerId server,
@@ -297,13 +309,13 @@ public sealed interface Command {
             implements Command {}
 
     /**
-     * A device as its server announces it.
+     * A device as its server registers it.
      *
-     * @param generation must not be older than the registered one
+     * @param generation must not be older than the registered generation
      */
     record OfferedDevice(
             DeviceId id, String path, long capacityBytes, DeviceGeneration generation) {
-        /** Without a generation, as earlier versions announce it. */
+        /** Creates a device without a generation, as earlier versions register it. */
         public OfferedDevice(DeviceId id, String path, long capacityBytes) {
             this(id, path, capacityBytes, DeviceGeneration.NONE);
         }
@@ -318,11 +330,11 @@ public sealed interface Command {
     }
 
     /**
-     * Records that in-sync mirrors were put back to an older state, and ends the leases of their
-     * volumes. A mirror whose in-sync set has changed since it was listed is ignored.
+     * Records that in-sync mirrors were rolled back to an older state, and ends the leases of their
+     * volumes. A mirror is ignored if its in-sync set has changed since it was listed.
      *
      * @param process the registered process of the server that has the device
-     * @param mirrors as {@code ListInSyncMirrors} listed them
+     * @param mirrors the mirrors, as {@code ListInSyncMirrors} returned them
      */
     record ReportRollback(Holder process, DeviceId device, List<InSyncMirror> mirrors)
             implements Command {
@@ -332,20 +344,21 @@ public sealed interface Command {
         }
     }
 
-    /** Records that a device failed or is well again. */
+    /** Records that a device has failed, or is online again. */
     record ReportDevice(ServerId server, DeviceId device, boolean failed) implements Command {}
 
     /**
-     * Asks for the next epoch of a volume. Granted when it is free, released, held by an expired
-     * server or by another process of the same server, or forced; the holder itself gets the grant
-     * that it has. Else {@code HELD}.
+     * Acquires a volume's lease in the next epoch. The lease is granted if it is free, if its
+     * holder's session has expired, if its holder's server has restarted, or if {@code force} is
+     * set. The current lease holder gets its existing grant again. Otherwise the answer is {@code
+     * HELD}.
      */
     record AcquireLease(VolumeId volume, Holder holder, boolean force) implements Command {}
 
-    /** Gives a lease back, so that another server need not wait for the session to expire. */
+    /** Releases a lease, so that another server need not wait for the session to expire. */
     record ReleaseLease(VolumeId volume, Holder holder, long epoch) implements Command {}
 
-    /** One or more in-sync set changes, of extents under leases that the caller holds. */
+    /** Changes the in-sync sets of extents whose leases the caller holds. */
     record ChangeMembers(List<MemberChange> changes) implements Command {
 
         /** Copies the list. */
@@ -354,20 +367,26 @@ public sealed interface Command {
         }
     }
 
-    /** A compare-and-set of one extent's in-sync set; fails alone, not with its batch. */
+    /**
+     * A compare-and-set on one extent's in-sync set. It succeeds or fails independently of the
+     * other changes in its batch.
+     */
     sealed interface MemberChange {
 
-        /** Which extent. */
+        /** The extent to change. */
         ExtentId extent();
 
-        /** The lease under which it is proposed. */
+        /** The caller's lease epoch. */
         long epoch();
 
-        /** The set version that it changes. */
+        /** The version that the in-sync set must have. */
         long setVersion();
     }
 
-    /** The outcome of a takeover: the kept set and the epoch's first seq. */
+    /**
+     * Completes a takeover: records the mirrors that stay in sync, and the first sequence number of
+     * the new epoch.
+     */
     record Activate(
             ExtentId extent,
             long epoch,
@@ -377,32 +396,34 @@ public sealed interface Command {
             boolean lossy)
             implements MemberChange {}
 
-    /** Takes a mirror that missed a write out of the set. */
+    /** Removes a mirror that missed a write from the in-sync set. */
     record RemoveMember(ExtentId extent, long epoch, long setVersion, MirrorId mirror)
             implements MemberChange {}
 
-    /** Takes a mirror that has caught up into the set. */
+    /** Adds a resynced mirror to the in-sync set. */
     record AddMember(ExtentId extent, long epoch, long setVersion, MirrorId mirror)
             implements MemberChange {}
 
     /**
-     * Clients have been told of the loss of unflushed writes (P5).
+     * Records that clients were told about the loss of unflushed writes (P5). The in-sync set and
+     * its version do not change.
      *
-     * @param losses how many lossy activations they know of; the set and its version stay
+     * @param losses the number of lossy activations that clients know about
      */
     record RecordLossTold(ExtentId extent, long epoch, long setVersion, long losses)
             implements MemberChange {}
 
     /**
-     * An operator's word that an extent goes on although the mirrors that hold its last writes do
-     * not come back (P6). Refused while the extent could be served without it. Ends the volume's
-     * lease: whoever waits for the abandoned mirrors has to acquire the next.
+     * Promotes a mirror at an operator's request, after the mirrors with the extent's last writes
+     * are permanently lost (P6). Refused while the extent can be served without it. Ends the
+     * volume's lease, so a coordinator that waits for the abandoned mirrors must acquire a new one.
      *
-     * @param setVersion of the in-sync set that the operator saw
-     * @param mirror who is to go on; if it is in sync itself, so are the others that are alive
-     * @param operator who decides, 1 to 64 characters
-     * @param reason why, 1 to 256 characters
-     * @param atMillis when by the operator's clock, in ms since 1970; for people only
+     * @param setVersion the version of the in-sync set that the operator saw
+     * @param mirror the mirror to promote; if it is already in sync, the other reachable in-sync
+     *     mirrors stay in the set too
+     * @param operator the operator's name, 1 to 64 characters
+     * @param reason the operator's reason, 1 to 256 characters
+     * @param atMillis the operator's clock, in ms since 1970; for display only
      */
     record OverrideInSync(
             ExtentId extent,
@@ -413,37 +434,40 @@ public sealed interface Command {
             long atMillis)
             implements Command {}
 
-    /** The leader's own: a server's session ended. */
+    /** Internal to the leader: ends a server's session. */
     record ExpireServer(ServerId server, long nonce) implements Command {}
 
-    /** The leader's own: an expired server's process was heard again. */
+    /**
+     * Internal to the leader: restores the session of an expired process that sends heartbeats
+     * again.
+     */
     record ReturnServer(ServerId server, long nonce) implements Command {}
 
-    /** The first leader's own: draws the id of the cluster, once. */
+    /** Internal to the first leader: sets the cluster's id, once. */
     record FormCluster(ClusterId cluster) implements Command {}
 
-    /** Moves all mirrors of a server elsewhere, or lets them stay. */
+    /** Starts or stops moving all mirrors off a server. */
     record DrainServer(ServerId server, boolean draining) implements Command {}
 
     /**
-     * Forgets a server that will not return; refused while it is alive or mirrors are placed there.
-     * Its name is free after that.
+     * Removes a server permanently, which frees its name. Refused while it is alive or has mirrors.
      */
     record RemoveServer(ServerId server) implements Command {}
 
-    /** Forgets a device that has failed; refused while mirrors are placed there. */
+    /** Removes a failed device. Refused while it has mirrors. */
     record RemoveDevice(ServerId server, DeviceId device) implements Command {}
 
     /** Replaces the cluster's settings. */
     record Configure(ClusterSettings settings) implements Command {}
 
     /**
-     * The leader's own: where an extent's mirrors are to be.
+     * Internal to the leader: changes the list of an extent's mirrors.
      *
-     * @param planVersion of the row against which this was planned
-     * @param mirrors those that stay or retire, in order; a new one comes last
-     * @param retiring which of them are to go
-     * @param addOn the device for a new one
+     * @param planVersion the plan version that the extent's row must have
+     * @param mirrors the existing mirrors to keep, retiring ones included, in order; a new mirror
+     *     is appended
+     * @param retiring the mirrors to remove once enough others are in sync
+     * @param addOn the device for a new mirror
      */
     record PlanMirrors(
             ExtentId extent,

@@ -5,39 +5,38 @@ import io.ashlar.metadata.model.Holder;
 import java.time.Duration;
 
 /**
- * The one door to the metadata group. Calls block (run them on virtual threads), find the leader by
- * themselves and are retried within the client's time limit.
+ * The client interface to the metadata group. Calls block, so run them on virtual threads. They
+ * find the leader automatically, and retry until the client's timeout.
  */
 public interface MetadataClient extends AutoCloseable {
 
     /**
      * Submits a command.
      *
-     * @return the outcome, which may be {@link Answer.Rejected}
-     * @throws StorageException {@code UNAVAILABLE} if no leader answered in time: the outcome is
-     *     unknown, send the identical command again or read
+     * @return the answer, which may be {@link Answer.Rejected}
+     * @throws StorageException {@code UNAVAILABLE} if no leader answered in time. The outcome is
+     *     then unknown: send the identical command again, or query the state
      */
     Answer submit(Command command);
 
     /**
-     * Asks a question.
+     * Runs a query.
      *
      * @throws StorageException {@code UNAVAILABLE} if no leader answered in time
      */
     Answer ask(Query query);
 
     /**
-     * How long a server that has nothing to do may wait with its next heartbeat; does not block.
-     * The client repeats the last one meanwhile: a server that has something else to say sends it.
+     * Returns how long an idle server may delay its next heartbeat. Ashlar no longer has an idle
+     * heartbeat mode: its clients return zero, and its servers do not call this method.
      *
-     * @param wake called when the group has news meanwhile, or is no longer heard; must not block
-     * @return zero unless the group is calm, and can wake the server
+     * @param wake a non-blocking callback that would end the delay early
      */
     default Duration rest(Holder process, Runnable wake) {
         return Duration.ZERO;
     }
 
-    /** The server stops: its last heartbeat is not repeated any more. */
+    /** Ends the delay granted by {@link #rest}. Ashlar's clients do nothing here. */
     default void endRest() {}
 
     @Override

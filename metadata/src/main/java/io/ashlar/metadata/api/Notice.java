@@ -1,16 +1,18 @@
 package io.ashlar.metadata.api;
 
 /**
- * What a server has to ask for, told with the answer to its heartbeat. It is a hint, and may be a
- * moment old: nothing is decided by it.
+ * Tells a server, in the answer to its heartbeat, which queries it should repeat. This is only a
+ * hint and may be slightly stale; no decision depends on it.
  *
- * @param work whether {@link Query.ListNeglected} or {@link Query.ListReplanned} has volumes for it
- * @param servers another number whenever the rows of servers have changed
- * @param ended another number whenever mirrors have ended, or snapshots that the server may hold
+ * @param work whether {@link Query.ListNeglected} or {@link Query.ListReplanned} has volumes for
+ *     the server
+ * @param servers a value that changes whenever a row of the servers table changes
+ * @param ended a value that changes whenever a mirror is removed, or a snapshot that the server may
+ *     store
  */
 public record Notice(boolean work, long servers, long ended) {
 
-    /** The same for a server that is known to have work. */
+    /** Returns a copy with {@code work} set. */
     Notice withWork() {
         return new Notice(true, servers, ended);
     }

@@ -11,63 +11,64 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What the metadata group can be asked; answered linearizably by the leader. */
+/** A request that does not change the mapping tables. The leader answers it linearizably. */
 public sealed interface Query {
 
     /**
-     * Living volumes. {@link VolumePages} asks for many.
+     * Lists volumes that are not deleted. Use {@link VolumePages} for long lists.
      *
-     * @param health whether to say how many mirrors they have, which costs a look at each extent
-     * @param selection which of them
+     * @param health whether to count their mirrors, which reads the row of every extent
+     * @param selection the volumes to list
      */
     record ListVolumes(boolean health, VolumeSelection selection) implements Query {
 
-        /** All of them. */
+        /** Lists all volumes. */
         public ListVolumes(boolean health) {
             this(health, VolumeSelection.ALL);
         }
 
-        /** All of them, without their health. */
+        /** Lists all volumes, without their health. */
         public ListVolumes() {
             this(false);
         }
     }
 
-    /** A volume by its name. */
+    /** Reads a volume by name. */
     record ShowVolume(String name) implements Query {}
 
-    /** A volume by its id. */
+    /** Reads a volume by id. */
     record ReadVolume(VolumeId volume) implements Query {}
 
     /**
-     * Snapshots, those of a volume together. Of where one lies only the first extent's part is
-     * told: that it is taken. {@link SnapshotPages} asks for many.
+     * Lists snapshots, grouped by volume. Each row has only the snapshot point of its first extent,
+     * which is enough to show that it is taken. Use {@link SnapshotPages} for long lists.
      *
-     * @param name which all of them have; empty for any
-     * @param after only those behind this one; it need not be there
-     * @param most so many at most; 0 for all
+     * @param name list only snapshots with this name; empty for all
+     * @param after list only snapshots after this key, which need not exist
+     * @param most the maximum number of results; 0 for no limit
      */
     record ListSnapshots(String name, Optional<SnapshotKey> after, int most) implements Query {
 
-        /** All at once. */
+        /** Lists all snapshots in one answer. */
         public ListSnapshots() {
             this("", Optional.empty(), 0);
         }
     }
 
     /**
-     * The snapshots of a group that is not taken yet, without where they lie; none if it is, or was
-     * given up. Answered when all are as far as {@code stage}, or after a moment as they are.
+     * A long poll for the progress of a snapshot group. It returns when all snapshots have reached
+     * {@code stage}, or after a short timeout. The rows have no snapshot points. The list is empty
+     * once the group is taken or abandoned.
      */
     record AwaitSnapshots(SnapshotId group, SnapshotGroup.Stage stage) implements Query {}
 
-    /** All schedules of snapshots. */
+    /** Lists all snapshot schedules. */
     record ListSchedules() implements Query {}
 
     /**
-     * Jobs, runners and last good backups. Answered with {@code Jobs}.
+     * Lists jobs, runners and last good backups. Answered with {@code Jobs}.
      *
-     * @param volumes whose jobs and last good backups are listed; empty for all jobs and no backups
+     * @param volumes the volumes whose jobs and backups to list; empty for all jobs and no backups
      */
     record ListJobs(List<VolumeId> volumes) implements Query {
         /** Copies the list. */
@@ -78,125 +79,132 @@ public sealed interface Query {
 
     /**
      * Renews a runner's session in the leader's memory. Answered with {@code Jobs}: the runner's
-     * own row if it is registered, and the job that it is to run.
+     * own row if it is registered, and the job assigned to it.
      *
-     * @param busy whether it cannot start a run now
+     * @param busy whether the runner cannot start a run now
      */
     record RunnerHeartbeat(long runner, boolean busy) implements Query {}
 
     /**
-     * All servers and devices.
+     * Lists all servers and devices.
      *
-     * @param details whether to say what they have reported, and what is wrong with them
+     * @param details whether to include their heartbeat reports and problems
      */
     record ListServers(boolean details) implements Query {
 
-        /** Only what the tables say. */
+        /** Lists them without details. */
         public ListServers() {
             this(false);
         }
     }
 
     /**
-     * The mirrors placed on a server, and the snapshots of their volumes.
+     * Lists the mirrors placed on a server, and the snapshots of their volumes.
      *
-     * @param snapshotsEnded of an earlier answer: no snapshots are listed if none has ended since
-     * @param mirrorsGone the same of mirrors, which are listed with snapshots, too
-     * @param incremental whether the answer may name the snapshots that have ended since, instead
-     *     of those that remain
+     * @param snapshotsEnded the value from the previous answer; snapshots are listed only if one
+     *     was removed since
+     * @param mirrorsGone the value from the previous answer; mirrors are listed if one was removed
+     *     since, and with every full list of snapshots
+     * @param incremental whether the answer may list the removed snapshots instead of the remaining
+     *     ones
      */
     record ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone, boolean incremental)
             implements Query {
 
-        /** With the snapshots that remain, if any has ended. */
+        /** Requests a full list of snapshots if any was removed. */
         public ListMirrors(ServerId server, long snapshotsEnded, long mirrorsGone) {
             this(server, snapshotsEnded, mirrorsGone, false);
         }
 
-        /** With the mirrors, whatever has become of them. */
+        /** Requests the mirrors unconditionally. */
         public ListMirrors(ServerId server, long snapshotsEnded) {
             this(server, snapshotsEnded, -1);
         }
 
-        /** With the snapshots, whatever has become of them. */
+        /** Requests the mirrors and the snapshots unconditionally. */
         public ListMirrors(ServerId server) {
             this(server, -1, -1);
         }
     }
 
     /**
-     * One page of the in-sync mirrors on a device, in the order of their ids. Left out are mirrors
-     * of extents that were never served, and those already known to be rolled back.
+     * Lists one page of the in-sync mirrors on a device, sorted by id. Mirrors of extents that were
+     * never served are omitted, and so are mirrors already known to be rolled back.
      *
-     * @param after {@code next} of the previous page; 0 for the first
+     * @param after the {@code next} value of the previous page; 0 for the first page
      */
     record ListInSyncMirrors(DeviceId device, long after) implements Query {}
 
     /**
-     * The volumes that nobody coordinates though a mirror that is out of sync could be brought
-     * back, or a snapshot is to be taken, and that this server should coordinate for that: it is
-     * the first that is alive and has a mirror in sync.
+     * Lists volumes that have no coordinator but need one, and that this server should take over. A
+     * volume needs a coordinator for a resync, a mirror move, an override, a planned snapshot, or
+     * to copy its parent's data. The live server with an in-sync mirror whose name sorts first is
+     * chosen.
      */
     record ListNeglected(ServerId server) implements Query {}
 
     /**
-     * The volumes whose lease this server holds and of which mirrors are to move or snapshots are
-     * to be taken: their coordinator has to hear of it.
+     * Lists volumes that this server coordinates and whose rows it must read again, for example
+     * because a mirror moves, a snapshot is planned or the volume has grown.
      */
     record ListReplanned(ServerId server) implements Query {}
 
     /**
-     * What has happened.
+     * Reads cluster events.
      *
-     * @param from the number of the first row; negative for as many of the newest
-     * @param most rows in one answer
+     * @param from the number of the first event; -n for the newest n events
+     * @param most the maximum number of events in the answer
      */
     record ReadNews(long from, int most) implements Query {}
 
     /**
-     * All rows of the tables as they were when the first part was asked for.
+     * Reads one part of a consistent copy of the tables, as of the request for the first part.
      *
-     * @param copy drawn by who asks; the parts of one copy fit together
-     * @param part from 0, one after the other; the last one may be asked for again
+     * @param copy an id chosen by the caller, the same for all parts of a copy
+     * @param part the part number, in sequence from 0; the previous part may be requested again
      */
     record CopyTables(UUID copy, int part) implements Query {}
 
     /**
-     * The group itself.
+     * Reads the cluster's status.
      *
-     * @param brief whether only the cluster's id, its peers and its settings are of interest: a
-     *     server that starts must not wait for a count of what is missing, and hears 0 for it
+     * @param brief return only the cluster's id, peers and settings, and 0 for all counts. A
+     *     starting server uses this so that it does not wait for degraded volumes to be counted
      */
     record ShowStatus(boolean brief) implements Query {
 
-        /** All that there is to say. */
+        /** Requests the full status. */
         public ShowStatus() {
             this(false);
         }
     }
 
     /**
-     * Wants a volume to be handed over without an error at its clients. Answered at once; the
-     * holder learns it with its next heartbeat, and the lease shows when it is done. Ask again if
-     * it does not: the leader may have changed.
+     * Requests a handover of a volume, without errors for its clients. The answer comes at once.
+     * The lease holder learns of the request with its next heartbeat, and the lease shows when the
+     * handover is complete. Repeat the query until then, because a new leader does not know of it.
      *
-     * @param to which server is to have it; empty to have one chosen
+     * @param to the target server; empty to let the leader choose
      */
     record WantHandover(String volume, Optional<ServerId> to) implements Query {}
 
     /**
-     * Wants every server to close its clients' connections to a volume once, so that they come back
-     * and see its size as it is. Answered at once, with the servers that have yet to do it; they
-     * learn it with their heartbeats. Ask again, with the same number, until there are none.
+     * Asks every server to close its client connections to a volume once, so that the clients
+     * reconnect and see its current size. The answer comes at once, and lists the servers that have
+     * not done so yet. Servers learn of the request with their heartbeats. Repeat the query with
+     * the same number until the list is empty.
      *
-     * @param number drawn by who asks: no server closes connections twice for it
+     * @param number an id chosen by the caller; a server acts on each id only once
      */
     record WantReconnect(String volume, long number) implements Query {}
 
-    /** A sign of life; counted in the leader's memory, never logged. */
+    /**
+     * A server's heartbeat. It renews the session in the leader's memory, and is never written to
+     * the log.
+     */
     record Heartbeat(ServerId server, long nonce, ServerReport report) implements Query {
 
-        /** Without a report. */
+        /** Creates a heartbeat without a report. */
         public Heartbeat(ServerId server, long nonce) {
             this(server, nonce, ServerReport.NONE);
         }

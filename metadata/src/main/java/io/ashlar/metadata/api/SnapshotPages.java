@@ -7,29 +7,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Asks for snapshots page by page, so that no answer grows with the cluster. */
+/** Lists snapshots page by page, so that the size of each answer is bounded. */
 public final class SnapshotPages {
 
-    /** Snapshots in an answer. */
+    /** The number of snapshots in a page. */
     public static final int PAGE = 1000;
 
     private final Function<Query.ListSnapshots, Answer.Snapshots> group;
 
-    /** Asks through {@code group}, which turns a rejection into an exception. */
+    /** Sends queries through {@code group}, which must throw if a query is rejected. */
     public SnapshotPages(Function<Query.ListSnapshots, Answer.Snapshots> group) {
         this.group = group;
     }
 
-    /** All of them. */
+    /** Returns all snapshots. */
     public List<SnapshotRow> all() {
         return named("");
     }
 
     /**
-     * Those with a name, which each volume may have once. A group of an earlier version answers
-     * with all snapshots, whatever was asked for.
+     * Returns the snapshots with this name, at most one for each volume. The result is filtered
+     * here too, because a leader of an earlier version ignores the filter.
      *
-     * @param name empty for any
+     * @param name empty for all snapshots
      */
     public List<SnapshotRow> named(String name) {
         List<SnapshotRow> all = new ArrayList<>();

@@ -11,27 +11,29 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Asks for volumes page by page, so that no answer grows with the cluster. What is made or deleted
- * meanwhile may be missing or not; everything else comes once.
+ * Lists volumes page by page, so that the size of each answer is bounded. A volume that is created
+ * or deleted during the listing may or may not appear. Every other volume appears exactly once.
  */
 public final class VolumePages {
 
-    /** The group looks at so many volumes for one answer. */
+    /** The maximum number of volumes that the leader examines for one page. */
     public static final int PAGE = 1000;
 
     private final Function<Query.ListVolumes, Answer.Volumes> group;
 
-    /** Asks through {@code group}, which turns a rejection into an exception. */
+    /** Sends queries through {@code group}, which must throw if a query is rejected. */
     public VolumePages(Function<Query.ListVolumes, Answer.Volumes> group) {
         this.group = group;
     }
 
-    /** All at once, for those who need them all. */
+    /** Returns all volumes in one list. */
     public Answer.Volumes all(boolean health) {
         return all(health, VolumeSelection.ALL);
     }
 
-    /** Those of a selection; its end tells whether there are more. */
+    /**
+     * Returns the selected volumes in one list, whose {@code next} shows whether more may follow.
+     */
     public Answer.Volumes all(boolean health, VolumeSelection wanted) {
         List<VolumeRow> volumes = new ArrayList<>();
         List<VolumeHealth> healths = new ArrayList<>();
@@ -48,9 +50,9 @@ public final class VolumePages {
     }
 
     /**
-     * Gives each page to {@code reader} as it comes, until that has enough.
+     * Passes each page to {@code reader}, until the reader returns false.
      *
-     * @return the name after which there may be more; empty if there are none
+     * @return the name after which more volumes may follow; empty if there are none
      */
     public String each(boolean health, VolumeSelection wanted, Predicate<Answer.Volumes> reader) {
         String after = wanted.after();
@@ -73,7 +75,7 @@ public final class VolumePages {
         return after;
     }
 
-    /** A group of an earlier version answers with all volumes, whatever was asked for. */
+    /** Filters the answer, because a leader of an earlier version ignores the selection. */
     private Answer.Volumes ask(Query.ListVolumes query) {
         Answer.Volumes answer = group.apply(query);
         VolumeSelection wanted = query.selection();

@@ -6,32 +6,35 @@ import io.ashlar.metadata.model.VolumeState;
 import java.util.Optional;
 
 /**
- * Which volumes a question is about, in the order of their names.
+ * Selects the volumes for a query, in the order of their names.
  *
- * @param prefix their names begin so
- * @param state they are so; any if empty
- * @param after their names come after this one, which need not exist
- * @param most so many at most; 0 for all
+ * @param prefix only names with this prefix
+ * @param state only volumes in this state; empty for any state
+ * @param after only names after this one, which need not exist
+ * @param most the maximum number of volumes; 0 for no limit
  */
 public record VolumeSelection(String prefix, Optional<VolumeState> state, String after, int most) {
 
     /** All volumes. */
     public static final VolumeSelection ALL = new VolumeSelection("", Optional.empty(), "", 0);
 
-    /** The volume of a name, if there is one. */
+    /**
+     * Selects the first volume whose name starts with {@code name}: the volume of that name, if it
+     * exists.
+     */
     public static VolumeSelection named(String name) {
         return new VolumeSelection(name, Optional.empty(), "", 1);
     }
 
-    /** Those of them that come after a name, so many at most. */
+    /** Returns the same selection, limited to {@code count} volumes after {@code name}. */
     public VolumeSelection after(String name, int count) {
         return new VolumeSelection(prefix, state, name, count);
     }
 
     /**
-     * Whether a volume is one of them, however many there are.
+     * Returns whether a volume matches, ignoring the limit on their number.
      *
-     * @param health of the volume, if it is known
+     * @param health the volume's health, if it is known
      */
     public boolean has(VolumeRow volume, Optional<VolumeHealth> health) {
         return volume.name().startsWith(prefix)

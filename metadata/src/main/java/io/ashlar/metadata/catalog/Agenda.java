@@ -20,13 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What all servers have to ask for, found in one pass over what is unsettled.
+ * The input for the {@link Notice} in every server's heartbeat answer. It is computed once for all
+ * servers, in one pass over the unsettled extents.
  *
- * @param called those that have volumes to look after
- * @param serversSince the index of the log at which these rows of servers were first seen
- * @param ended how many mirrors and snapshots have
+ * @param called the servers that have volumes to take over or to read again
+ * @param serversSince the log index at which these server rows were first seen
+ * @param ended the number of mirrors and snapshots removed so far
  * @param snapshotsEnded how many of those are snapshots
- * @param elsewhere for each server, how many of those are known not to have been stored there
+ * @param elsewhere for each server, how many of those snapshots it is known not to have stored
  */
 public record Agenda(
         Set<ServerId> called,
@@ -36,18 +37,21 @@ public record Agenda(
         long snapshotsEnded,
         Map<ServerId, Long> elsewhere) {
 
-    /** A volume with more extents is taken to be on every server: finding out would cost more. */
+    /**
+     * A volume with more extents is assumed to be on every server, because checking would cost more
+     * than it saves.
+     */
     private static final int MAX_EXTENTS = 64;
 
-    /** One by which whatever has ended concerns every server. */
+    /** Creates an agenda in which every removal concerns every server. */
     public Agenda(Set<ServerId> called, List<ServerRow> servers, long serversSince, long ended) {
         this(called, servers, serversSince, ended, -1, Map.of());
     }
 
-    /** All that an agenda follows from: while this stays the same, so does the agenda. */
+    /** The inputs of an agenda. A cached agenda stays valid while they are unchanged. */
     public record Basis(
             long appliedIndex, Set<ServerId> cutOff, Map<ServerId, Set<MasterId>> keys) {
-        /** Of tables that hold the log up to an index. */
+        /** Returns the inputs for tables at this log index. */
         public static Basis of(long appliedIndex, Observed observed) {
             Map<ServerId, Set<MasterId>> keys = new HashMap<>();
             observed.reports().forEach((server, report) -> keys.put(server, report.masterKeys()));
@@ -55,7 +59,7 @@ public record Agenda(
         }
     }
 
-    /** Of tables that hold the log at least up to an index. */
+    /** Computes the agenda from tables that have applied at least this log index. */
     public static Agenda of(
             TablesView tables, Observed observed, long appliedIndex, Optional<Agenda> before) {
         List<ServerRow> servers = tables.servers().rows();
@@ -74,9 +78,7 @@ public record Agenda(
                 before.map(last -> last.countElsewhere(tables, servers)).orElse(Map.of()));
     }
 
-    /**
-     * Adds the snapshots that have ended since this agenda to the servers that held none of them.
-     */
+    /** Counts the snapshots removed since this agenda, for each server that stored none of them. */
     private Map<ServerId, Long> countElsewhere(TablesView tables, List<ServerRow> now) {
         List<SnapshotKey> keys = EndedSnapshots.since(tables, snapshotsEnded).orElse(List.of());
         if (keys.isEmpty()) {
@@ -93,7 +95,10 @@ public record Agenda(
         return counts;
     }
 
-    /** A volume that is gone has none: all servers are told that its mirrors have ended. */
+    /**
+     * A removed volume has no servers here. All servers learn of it because its mirrors were
+     * removed.
+     */
     private static void removeServersOf(TablesView tables, VolumeId volume, Set<ServerId> servers) {
         if (servers.isEmpty()) {
             return;
@@ -111,7 +116,7 @@ public record Agenda(
         }
     }
 
-    /** What one server is told. */
+    /** Returns the notice for one server. */
     public Notice notice(ServerId server) {
         return new Notice(
                 called.contains(server), serversSince, ended - elsewhere.getOrDefault(server, 0L));

@@ -9,15 +9,18 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.table.Tables;
 
 /**
- * Applies events to tables: compares the preconditions, writes the rows. The same on every peer and
- * in every version: no judgement, no clock, no randomness. Anything but an {@link Outcome} (a row
- * that must be there and is not) is a broken invariant, and the caller halts.
+ * Applies events to the tables: checks their preconditions, writes their rows and updates the
+ * indexes.
+ *
+ * <p>The result is the same on every metadata peer and in every version, so it depends on no
+ * policy, clock or randomness. An exception, for example for a missing row, means a broken
+ * invariant, and the caller must halt.
  */
 public final class Applier {
 
     private Applier() {}
 
-    /** Applies an event; after {@link Stale} the tables are as before. */
+    /** Applies an event. If the result is {@link Stale}, the tables are unchanged. */
     public static Outcome apply(Tables tables, Event event) {
         return switch (EventApplier.apply(new IndexedTables(tables), event)) {
             case ApplyResult.Applied(Answer answer) -> new Applied(answer);

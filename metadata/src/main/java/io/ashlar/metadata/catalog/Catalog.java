@@ -17,9 +17,11 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * A metadata group of one, in memory and without a log: the same planning and applying as behind
- * Raft, for one thread. Sessions are the caller's: it submits {@link Command.ExpireServer} and
- * {@link Command.ReturnServer} when its time says so (see {@link Sessions}).
+ * An in-memory metadata group with one peer and no log, for the simulator and tests. It plans and
+ * applies commands with the same code as the Raft group. Not thread-safe.
+ *
+ * <p>The caller manages sessions, by submitting {@link Command.ExpireServer} and {@link
+ * Command.ReturnServer} according to its own clock (see {@link Sessions}).
  */
 public final class Catalog implements MetadataClient {
 
@@ -42,9 +44,9 @@ public final class Catalog implements MetadataClient {
     }
 
     /**
-     * Forms a cluster that remembers what has happened.
+     * Forms a cluster that records cluster events.
      *
-     * @param clock in ms since 1970
+     * @param clock returns the time in ms since 1970
      */
     public Catalog(ClusterId cluster, Duration sessionTerm, LongSupplier clock) {
         this.sessionTerm = sessionTerm;
@@ -64,7 +66,7 @@ public final class Catalog implements MetadataClient {
         applied++;
         return switch (Chronicle.apply(tables, new Stamped(event, clock.getAsLong()))) {
             case Outcome.Applied(Answer answer) -> answer;
-            // Planned against these very tables: the preconditions hold.
+            // The event was just planned against these tables, so its preconditions must hold.
             case Outcome.Stale(String reason) -> throw new IllegalStateException(reason);
         };
     }
@@ -92,7 +94,7 @@ public final class Catalog implements MetadataClient {
                         clock.getAsLong()));
     }
 
-    /** The tables as they stand, for checkers. */
+    /** Returns the current tables, for invariant checks. */
     public TablesView tables() {
         return tables;
     }

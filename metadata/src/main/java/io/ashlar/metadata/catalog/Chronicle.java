@@ -33,15 +33,15 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Applies events, and writes down those that people want to know of later, in a table with a bound.
- * The same on every peer and in every version, as all that is applied.
+ * Applies events, and records the cluster events that {@code ashlar events} shows in a table of
+ * bounded size. The rows must be identical on every metadata peer and in every version.
  */
 public final class Chronicle {
 
-    /** Older rows go, so that the table has at most so many... */
+    /** The maximum number of stored cluster events. The oldest are removed first. */
     public static final long MOST_ROWS = 10_000;
 
-    /** ...and so many {@linkplain NewsRow#bytes() bytes}. */
+    /** The maximum total {@linkplain NewsRow#bytes() size} of the stored cluster events. */
     public static final long MOST_BYTES = 2L << 20;
 
     private static final Supplier<List<NewsRow>> NOTHING = List::of;
@@ -54,7 +54,7 @@ public final class Chronicle {
         this.atMillis = atMillis;
     }
 
-    /** Applies the events of one entry in turn, each as if it had an entry of its own. */
+    /** Applies the events of one log entry in order, each as if it had its own entry. */
     public static List<Outcome> apply(Tables tables, List<Stamped> entry) {
         if (entry.size() > 1 && tables.tally().level() < Stamped.BATCHED) {
             tables.putTally(tables.tally().withLevel(Stamped.BATCHED));
@@ -66,7 +66,10 @@ public final class Chronicle {
         return outcomes;
     }
 
-    /** Applies an event as {@link Applier} does; one without a time leaves no news. */
+    /**
+     * Applies an event as {@link Applier} does. An event without a timestamp records no cluster
+     * event.
+     */
     public static Outcome apply(Tables tables, Stamped stamped) {
         Event event =
                 stamped.renumbered()
@@ -110,7 +113,7 @@ public final class Chronicle {
         tables.putNewsRange(new NewsRange(first, range.next() + 1, bytes));
     }
 
-    /** Looks at the tables before the event, and again when it is applied. */
+    /** Reads the tables before the event. The returned supplier compares them afterwards. */
     private Supplier<List<NewsRow>> watch(Event event) {
         return switch (event) {
             case Event.VolumeCreated e ->
@@ -187,7 +190,7 @@ public final class Chronicle {
         return () -> List.of(row(kind, "", server.name(), "", 0, ""));
     }
 
-    /** One that was taken: it is listed as long as it is there, and missed afterwards. */
+    /** Records the deletion only if the snapshot was taken. */
     private Supplier<List<NewsRow>> snapshot(Event.SnapshotDeleted e) {
         List<NewsRow> news =
                 tables
@@ -211,7 +214,7 @@ public final class Chronicle {
         return snapshot(NewsKind.SNAPSHOT_FAILED, e.volume(), e.snapshot(), e.reason());
     }
 
-    /** That a schedule ends its oldest is no news. */
+    /** Records only deletions for lack of space, not routine retention. */
     private Supplier<List<NewsRow>> expired(Event.SnapshotExpired e) {
         return e.device().isEmpty()
                 ? NOTHING
@@ -228,7 +231,7 @@ public final class Chronicle {
         return () -> List.of(row(kind, name(volume), "", name, 0, text));
     }
 
-    /** Once, however often it fails for the same reason. */
+    /** Records repeated failures with the same reason only once. */
     private Supplier<List<NewsRow>> failed(Event.ScheduleFailed e) {
         return tables.schedules()
                 .get(e.schedule())
@@ -243,7 +246,7 @@ public final class Chronicle {
         return Views.name(tables, volume);
     }
 
-    /** A server that returns to its own volume, or takes a free one, is no news. */
+    /** Records nothing if the lease was free, or stays on the same server. */
     private Supplier<List<NewsRow>> granted(Event.LeaseGranted e) {
         Optional<String> before =
                 tables.volumes()
@@ -312,13 +315,13 @@ public final class Chronicle {
 
     private record Moved(String volume, NewsKind kind, String server) {}
 
-    /** One row a volume and server, however many extents there are. */
+    /** Returns one row for each volume, kind and server, however many extents changed. */
     private List<NewsRow> changed(Map<ExtentId, ExtentRow> before) {
         Map<Moved, Long> moved = new LinkedHashMap<>();
         for (ExtentRow old : before.values()) {
             ExtentRow now = tables.extents().get(old.id()).orElseThrow();
             if (now.setVersion() == old.setVersion()) {
-                continue; // refused, or no matter of the set
+                continue; // refused, or the set did not change
             }
             String volume = name(old.volume());
             for (MirrorId mirror : old.inSync()) {
@@ -347,7 +350,7 @@ public final class Chronicle {
 
     private Supplier<List<NewsRow>> registered(Event.ServerRegistered e) {
         Optional<ServerRow> before = tables.servers().get(e.server().id());
-        if (before.isEmpty()) { // its devices are no news of their own
+        if (before.isEmpty()) { // a new server's devices get no separate events
             return server(NewsKind.SERVER_JOINED, e.server().id());
         }
         Supplier<List<NewsRow>> devices = devices(e.server().id());
@@ -365,7 +368,7 @@ public final class Chronicle {
         };
     }
 
-    /** Which devices of a server have come, gone or changed their state. */
+    /** Finds the devices of a server that were added, were removed or changed state. */
     private Supplier<List<NewsRow>> devices(ServerId server) {
         Map<String, DeviceRow> before = devicesOf(server);
         return () -> {
@@ -398,7 +401,7 @@ public final class Chronicle {
         return row(kind, "", device.server().name(), device.path(), 0, "");
     }
 
-    /** By their ids as text: one order on every peer. */
+    /** Sorts by the id as text, so that the order is the same on every metadata peer. */
     private Map<String, DeviceRow> devicesOf(ServerId server) {
         Map<String, DeviceRow> devices = new TreeMap<>();
         tables.devices()

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an answer needs beside the tables.
+ * The state of the metadata group that planning and queries need in addition to the tables.
  *
- * @param peers of the group, as {@code id@host:port}
- * @param leader id of the leading peer, empty if there is none
- * @param appliedIndex the tables hold the log up to it
+ * @param peers the metadata peers, as {@code id@host:port}
+ * @param leader the id of the leader; empty if there is none
+ * @param appliedIndex the last log index applied to the tables
  * @param sessionTerm how long a session lasts without a heartbeat
- * @param observed what the leader knows besides
+ * @param observed the leader's in-memory observations
  */
 public record GroupState(
         List<String> peers,
@@ -23,17 +23,20 @@ public record GroupState(
         Duration sessionTerm,
         Observed observed) {
 
-    /** Of a leader that has observed nothing. */
+    /** Creates the state of a leader that has no observations yet. */
     public GroupState(List<String> peers, String leader, long appliedIndex, Duration sessionTerm) {
         this(peers, leader, appliedIndex, sessionTerm, Observed.NOTHING);
     }
 
-    /** Whether all peers have said that they can apply what came with a level of the log. */
+    /** Whether all metadata peers have reported support for this feature level. */
     public boolean knows(int level) {
         return view().allPeersSupport(level);
     }
 
-    /** While volumes are being made that will take so much of each device. */
+    /**
+     * Returns a copy that includes the space that volume creations in flight will take on each
+     * device.
+     */
     public GroupState making(Map<DeviceId, Usage> underWay) {
         return underWay.isEmpty()
                 ? this

@@ -27,29 +27,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Planned handovers: the leader checks what is asked for, and tells the holder with the answer to
- * its next heartbeat. A server that drains is told to hand over all that it holds. In the leader's
- * memory only, as the heartbeats: nothing of the tables changes before the holder releases its
- * lease, and who asked asks again if it has not. For one thread; time is passed in, as nanoseconds
- * of any monotonic clock.
+ * Tracks requested handovers, which the leader passes to the lease holder in its next heartbeat
+ * answer. A draining server is told to hand over all its volumes.
+ *
+ * <p>Requests are kept only in the leader's memory. The tables do not change until the lease holder
+ * releases its lease, and the caller repeats its request until then. Not thread-safe. Times are
+ * nanoseconds of a monotonic clock.
  */
 public final class Handovers {
 
     private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
-    /** Of a draining server's volumes, with one heartbeat: each means a short takeover. */
+    /** Limits the handovers of a draining server, because each causes a short takeover. */
     private static final int MAX_PER_HEARTBEAT = 16;
 
     private record Request(Answer.Handover handover, long at) {}
 
     private final Map<VolumeId, Request> wanted = new HashMap<>();
 
-    /** Nothing to hand over. */
+    /** Creates a tracker without requests. */
     public Handovers() {}
 
     /**
-     * What is asked for, with the target chosen, or why it cannot be. A volume that is there
-     * already goes from and to that server: whoever asks a second time wants no error.
+     * Validates a request and chooses the target. If the volume is already on the target, the
+     * answer has that server as both source and target, so that a repeated request succeeds.
      */
     static Answer plan(TablesView tables, Observed observed, Query.WantHandover query) {
         try {
@@ -96,7 +97,7 @@ public final class Handovers {
         return new Answer.Handover(volume.id(), volume.lease().epoch(), from, to);
     }
 
-    /** The living server with the most of the volume's in-sync mirrors, of those that stay. */
+    /** Chooses the eligible server with the most in-sync mirrors of the volume. */
     private static Optional<ServerId> target(
             TablesView tables, Observed observed, VolumeRow volume, ServerId from) {
         Map<ServerId, Integer> mirrors = new HashMap<>();
@@ -117,7 +118,7 @@ public final class Handovers {
                                 .thenComparing(Comparator.reverseOrder()));
     }
 
-    /** The holder is to be told. */
+    /** Records a request for delivery to the lease holder. */
     public void want(Answer.Handover handover, long now) {
         if (!handover.from().equals(handover.to())) {
             wanted.put(handover.volume(), new Request(handover, now));
@@ -125,9 +126,9 @@ public final class Handovers {
     }
 
     /**
-     * What to tell a server now; what has happened, or was asked for too long ago, is forgotten.
+     * Returns the handovers that a server must perform, and drops completed or expired requests.
      *
-     * @param observed nothing goes by itself to servers that others do not reach
+     * @param observed used to keep unreachable servers from being chosen as targets of a drain
      */
     public List<Answer.Handover> of(
             TablesView tables, Observed observed, ServerId holder, long now) {
@@ -145,7 +146,7 @@ public final class Handovers {
         return handovers;
     }
 
-    /** What a server holds that is about to go, and nobody wants elsewhere already. */
+    /** Returns handovers for the volumes of a draining server that have no explicit request. */
     private Stream<Answer.Handover> leaving(TablesView tables, Observed observed, ServerId holder) {
         return tables
                 .held()

@@ -35,7 +35,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
-/** The tables while an event is applied to them: the indexes follow whatever it writes. */
+/** Wraps the tables so that every write also updates the indexes. */
 record IndexedTables(Tables rows, Indexes indexes) implements Tables {
 
     IndexedTables(Tables rows) {
@@ -44,7 +44,7 @@ record IndexedTables(Tables rows, Indexes indexes) implements Tables {
 
     private interface Watcher<V> {
 
-        /** A row has changed; empty where there is none. */
+        /** Called after a write. An empty value means that the row does not exist. */
         void changed(Optional<V> before, Optional<V> after);
     }
 

@@ -20,22 +20,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the indexes by which a group at rest finds that there is nothing to do without reading
- * every row: {@code placed}, {@code held}, {@code unsettled} and {@code heirs}. They follow from
- * other rows alone, and change with them.
+ * Maintains the indexes {@code placed}, {@code held}, {@code unsettled} and {@code heirs}. They let
+ * an idle cluster find that there is no work without reading every row. They are derived from the
+ * other tables, and change in the same write.
  */
 public final class Indexes {
 
     private final Tables tables;
 
-    /** The last one that was needed: it is long, and one event has all its extents. */
+    /** The last volume row that was used. It is large, and one event needs it for each extent. */
     private Optional<VolumeRow> cachedVolume = Optional.empty();
 
     Indexes(Tables tables) {
         this.tables = tables;
     }
 
-    /** Makes them anew, for tables of a version that does not know them. */
+    /** Rebuilds all indexes, for tables that were imported or written by a version without them. */
     public static void rebuild(Tables tables) {
         List<Table<?, ?>> all =
                 List.of(tables.placed(), tables.held(), tables.unsettled(), tables.heirs());
@@ -53,7 +53,10 @@ public final class Indexes {
         keys.forEach(index::remove);
     }
 
-    /** A volume's row has changed; empty where there is none. */
+    /**
+     * Updates the indexes after a volume's row changed. An empty value means that the row does not
+     * exist.
+     */
     void volume(Optional<VolumeRow> before, Optional<VolumeRow> after) {
         cachedVolume = after;
         replace(
@@ -72,7 +75,7 @@ public final class Indexes {
                 .ifPresentOrElse(this::settleAll, () -> after.ifPresent(this::settleFirst));
     }
 
-    /** Each extent is to have more mirrors than before, or fewer. */
+    /** Re-indexes all extents after the required number of mirrors changed. */
     private void settleAll(VolumeRow volume) {
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
@@ -92,21 +95,21 @@ public final class Indexes {
         return row.origin().map(origin -> new SnapshotHeir(origin.key(), row.id()));
     }
 
-    /** A name was given to a volume, or is free. */
+    /** Updates the volume count after a name was added or removed. */
     void name(Optional<VolumeId> before, Optional<VolumeId> after) {
         int more = (after.isPresent() ? 1 : 0) - (before.isPresent() ? 1 : 0);
         Tally tally = tables.tally();
         tables.putTally(tally.withVolumes(tally.volumes() + more));
     }
 
-    /** An extent's row has changed. */
+    /** Updates the indexes after an extent's row changed. */
     void extent(Optional<ExtentRow> before, Optional<ExtentRow> after) {
         after.ifPresentOrElse(
                 row -> settle(volume(row.volume()), row),
                 () -> before.ifPresent(row -> markUnsettled(row.id(), row.volume(), false)));
     }
 
-    /** A mirror was placed, or is gone. */
+    /** Updates the indexes after a mirror was placed or removed. */
     void location(Optional<LocationRow> before, Optional<LocationRow> after) {
         replace(
                 tables.placed(),
@@ -136,7 +139,9 @@ public final class Indexes {
         return new DeviceMirror(row.device(), row.mirror());
     }
 
-    /** A snapshot's row has changed: without its name, its clones are to copy from it. */
+    /**
+     * Marks the clones of a newly deleted snapshot as unsettled, because they must copy its data.
+     */
     void snapshot(Optional<SnapshotRow> before, Optional<SnapshotRow> after) {
         if (after.filter(SnapshotRow::deleted).isPresent()
                 && before.filter(SnapshotRow::deleted).isEmpty()) {
@@ -158,7 +163,9 @@ public final class Indexes {
         after.ifPresent(key -> index.put(key, row.orElseThrow()));
     }
 
-    /** A volume's row is put before those of its extents. */
+    /**
+     * The first extent may not exist yet, because a new volume's row is written before its extents.
+     */
     private void settleFirst(VolumeRow volume) {
         tables.extents().get(volume.extents().getFirst()).ifPresent(row -> settle(volume, row));
     }
@@ -179,7 +186,7 @@ public final class Indexes {
         return volume.deleted() || volume.outgrown() || Views.mustCopyFromParent(tables, volume);
     }
 
-    /** Removes only what is there: a removal costs later scans as much as a row. */
+    /** Removes only keys that exist, because a tombstone slows later scans as much as a row. */
     private void markUnsettled(ExtentId extent, VolumeId volume, boolean unsettled) {
         if (unsettled) {
             tables.unsettled().put(extent, volume);

@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The rows of {@code ashlar events} for jobs: changed schedules, failures and recoveries. A run
- * that succeeds after one that did adds none.
+ * Builds the cluster events for jobs: schedule changes, failures and recoveries. Consecutive
+ * successful runs add none.
  */
 final class JobClusterEvents {
-    /** A reason may differ in each attempt; later ones show in the job's row only. */
+    /** The reason may differ in each attempt. Later failures appear only in the job's row. */
     private static final int REPORTED_FAILURES = 3;
 
     private JobClusterEvents() {}
 
-    /** Reads a job before an event; the result compares it afterwards. */
+    /** Reads a job before an event. The returned supplier compares it afterwards. */
     static Supplier<List<NewsRow>> watch(TablesView tables, long id, long atMillis) {
         Optional<JobRow> before = tables.jobs().get(id);
         return () -> {

@@ -16,9 +16,11 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The leader's part of jobs: ends the sessions of silent runners, and gives due jobs to idle ones.
- * What is due follows from the tables and the time, so a new leader continues where the last one
- * stopped. Only heartbeats and retry delays are in memory. Thread-safe; time is passed in.
+ * Runs on the leader: expires the sessions of runners, and assigns due jobs to idle runners.
+ *
+ * <p>Due jobs are derived from the tables and the time, so a new leader continues where the
+ * previous one stopped. Only heartbeats and retry delays are kept in memory. Thread-safe. The
+ * caller supplies the time.
  */
 public final class JobScheduler {
     /** A runner's session ends after this long without a heartbeat. */
@@ -27,7 +29,9 @@ public final class JobScheduler {
     /** A runner that has been silent for longer gets no job. */
     private static final long RESPONSIVE_NANOS = Duration.ofSeconds(5).toNanos();
 
-    /** Of a longer gap between two checks, the rest is a pause of the leader and not of runners. */
+    /**
+     * The most that one check adds to a runner's silence. A longer gap is a pause of the leader.
+     */
     private static final long MAX_STEP_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
@@ -43,15 +47,15 @@ public final class JobScheduler {
     private long checkedAt;
 
     /**
-     * Begins without having heard any runner.
+     * Creates a scheduler that has received no heartbeats.
      *
-     * @param random numbers from 0 to 1, for the jitter of retries
+     * @param random supplies numbers from 0 to 1, for retry jitter and the choice of runner
      */
     public JobScheduler(DoubleSupplier random) {
         this.random = random;
     }
 
-    /** A new leadership begins: each runner has a full session. */
+    /** Resets the state after an election. Every runner gets a full session. */
     public synchronized void restart() {
         sessions.clear();
         retries.clear();
@@ -63,10 +67,10 @@ public final class JobScheduler {
     }
 
     /**
-     * The commands that the leader has to propose now.
+     * Returns the commands that the leader must propose now.
      *
-     * @param now in ms since 1970: decides which jobs are due
-     * @param nanos of any monotonic clock: measures sessions and retry delays
+     * @param now the time in ms since 1970, which decides which jobs are due
+     * @param nanos a monotonic time, which measures sessions and retry delays
      */
     public synchronized List<Command> due(TablesView tables, long now, long nanos) {
         List<Command> due = new ArrayList<>();
@@ -87,7 +91,10 @@ public final class JobScheduler {
         return due;
     }
 
-    /** Adds the ends of sessions to {@code due}, and returns the runners that can take a job. */
+    /**
+     * Adds a command for each expired session to {@code due}, and returns the runners that can take
+     * a job.
+     */
     private List<RunnerRow> checkSessions(TablesView tables, long nanos, List<Command> due) {
         long step = Math.clamp(nanos - checkedAt, 0, MAX_STEP_NANOS);
         checkedAt = nanos;
@@ -127,7 +134,9 @@ public final class JobScheduler {
         return nanos - retry.atNanos >= 0;
     }
 
-    /** Doubles with each failure, up to a quarter of the period; drawn from the upper half. */
+    /**
+     * Exponential backoff with jitter, limited to 15 minutes and to a quarter of the job's period.
+     */
     private long retryDelayNanos(JobRow job) {
         long limit =
                 Math.min(
@@ -138,7 +147,10 @@ public final class JobScheduler {
         return (long) (ceiling * (1 + random.getAsDouble()) / 2);
     }
 
-    /** After a failure another runner is tried: the last one may lack the key file or the mount. */
+    /**
+     * Prefers another runner after a failure, because the last one may lack the key file or the
+     * mount.
+     */
     private RunnerRow choose(JobState state, List<RunnerRow> idle) {
         List<RunnerRow> others =
                 idle.stream()

@@ -12,21 +12,21 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.util.Optional;
 
 /**
- * What becomes of rows with which a group begins anew. The old group may have gone on after they
- * were written, and given out numbers that they do not have: those must never be given out again.
+ * Adjusts imported rows for a new metadata group. The old group may have kept running after the
+ * rows were exported, so the ids and epochs that it may have allocated since then are skipped.
  *
- * @param seconds since 1970. Every epoch, and the number of every change, that the old group gave
- *     out is below it
+ * @param seconds the time in seconds since 1970. Every epoch and publication number of the old
+ *     group is below this value
  */
 public record NewBeginning(long seconds) {
 
     /**
-     * Ids that are left out: what a device holds of a volume that these rows do not have must never
-     * be taken for a part of another, nor be given up as if it had been deleted.
+     * The number of ids to skip. Devices may hold data of volumes that these rows lack. That data
+     * must not be mistaken for a new volume, or be garbage-collected as if it had been deleted.
      */
     private static final long ID_GAP = 1 << 20;
 
-    /** The row that takes the place of this one. */
+    /** Returns the row to import in place of this one. */
     public TableRow of(TableRow row) {
         return switch (row) {
             case TableRow.Cluster(ClusterRow cluster) ->
@@ -34,7 +34,7 @@ public record NewBeginning(long seconds) {
             case TableRow.Volume(VolumeRow volume) -> new TableRow.Volume(free(volume));
             case TableRow.Job(JobRow job) ->
                     new TableRow.Job(job.with(job.state().inEpoch(later(job.state().epoch()))));
-            // The old group may have seen losses that these rows do not have.
+            // The old group may have recorded losses that these rows lack.
             case TableRow.Extent(ExtentRow extent) ->
                     new TableRow.Extent(extent.withLosses(LossHistory.NONE));
             default -> row;

@@ -10,14 +10,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a leader knows besides the tables, in its memory only.
+ * The leader's in-memory observations. None of them is replicated.
  *
- * @param reports what living servers have said last
- * @param cutOff living servers that too many others do not reach, or that do not reach them: they
- *     get no mirrors and no volumes to coordinate
- * @param levels of the log that each peer is known to apply, as {@code id@host:port}
- * @param underWay what the volumes will take of each device that are being made
- * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first
+ * @param reports the last heartbeat report of each live server
+ * @param cutOff live servers that are partitioned from most of the others; they get no new mirrors,
+ *     and are not chosen as coordinators
+ * @param levels the feature level that each metadata peer has reported, keyed by {@code
+ *     id@host:port}
+ * @param underWay the space on each device that volume creations in flight will take
+ * @param nowMillis the leader's clock at its last check, in ms since 1970; 0 before the first check
  */
 public record Observed(
         Map<ServerId, ServerReport> reports,
@@ -26,7 +27,7 @@ public record Observed(
         Map<DeviceId, Usage> underWay,
         long nowMillis) {
 
-    /** Nothing: a leader that has begun a moment ago. */
+    /** The observations of a newly elected leader. */
     public static final Observed NOTHING = new Observed(Map.of(), Set.of(), Map.of());
 
     /** Copies the collections. */
@@ -37,7 +38,7 @@ public record Observed(
         underWay = Map.copyOf(underWay);
     }
 
-    /** Without the time. */
+    /** Creates observations without the time. */
     public Observed(
             Map<ServerId, ServerReport> reports,
             Set<ServerId> cutOff,
@@ -46,7 +47,7 @@ public record Observed(
         this(reports, cutOff, levels, underWay, 0);
     }
 
-    /** While no volume is being made. */
+    /** Creates observations without the time or creations in flight. */
     public Observed(
             Map<ServerId, ServerReport> reports,
             Set<ServerId> cutOff,

@@ -13,12 +13,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Since when this peer has seen in its tables that a server's session has ended, or that a device
- * has failed. Every peer watches for itself, whether it leads or not, so a new leader goes on
- * counting where the last one was; nothing is replicated and no clocks are compared. A peer that
- * was started, or fell behind, meanwhile counts less than there was. One that was stopped for a
- * moment may have missed a return and counts more: moving a mirror too early costs a copy, and
- * nothing else. For one thread.
+ * Tracks how long each server has been down and each device has been failed, according to this
+ * metadata peer's tables. Not thread-safe.
+ *
+ * <p>Followers track this too, so a new leader continues the count without replicating it or
+ * comparing clocks. A peer that restarted or lagged undercounts. A peer that was paused may miss a
+ * recovery and overcount, which at worst causes an unnecessary copy.
  */
 final class Outages {
 
@@ -26,9 +26,9 @@ final class Outages {
     private final Map<DeviceId, Long> devices = new HashMap<>();
 
     /**
-     * Looks at the tables; time in nanoseconds of any monotonic clock.
+     * Updates the outages from the tables. Times are nanoseconds of a monotonic clock.
      *
-     * @param cutOff servers that are alive and of no use to the others
+     * @param cutOff live servers that count as down because they are partitioned from the others
      */
     void watch(TablesView tables, Set<ServerId> cutOff, long now) {
         for (ServerRow server : tables.servers().rows()) {
@@ -48,12 +48,12 @@ final class Outages {
         }
     }
 
-    /** Whether a server was gone at the last look, and for so long. */
+    /** Whether a server was down at the last check, and has been for at least {@code nanos}. */
     boolean gone(ServerId server, long nanos, long now) {
         return reached(servers.get(server), nanos, now);
     }
 
-    /** Whether a device had failed at the last look, so long ago. */
+    /** Whether a device was failed at the last check, and has been for at least {@code nanos}. */
     boolean failed(DeviceId device, long nanos, long now) {
         return reached(devices.get(device), nanos, now);
     }

@@ -2,16 +2,19 @@ package io.ashlar.metadata.catalog;
 
 import io.ashlar.metadata.api.Answer;
 
-/** What came of applying an event. */
+/** The result of applying an event. */
 public sealed interface Outcome {
 
-    /** The preconditions held and the rows are written; each member change answers for itself. */
+    /**
+     * The preconditions held, and the rows are written. Changes of in-sync sets have individual
+     * results in the answer.
+     */
     record Applied(Answer answer) implements Outcome {}
 
     /**
-     * A precondition no longer held and nothing was written: the command is to be planned again.
+     * A precondition no longer held, and nothing was written. The command must be planned again.
      *
-     * @param reason for the log
+     * @param reason a description for diagnostics
      */
     record Stale(String reason) implements Outcome {}
 }

@@ -3,12 +3,12 @@ package io.ashlar.metadata.catalog;
 import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.event.Event;
 
-/** What a command comes to against the tables as they stand. */
+/** The result of planning a command against the current tables. */
 public sealed interface Plan {
 
-    /** Nothing is to change; this is the answer. */
+    /** Nothing changes: the command is a repetition, has no effect, or is rejected. */
     record Answered(Answer answer) implements Plan {}
 
-    /** This is to be applied; it answers. */
+    /** The event must be appended to the log. Applying it yields the answer. */
     record Proposed(Event event) implements Plan {}
 }

@@ -13,20 +13,21 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Checks a command and turns it into an event, or an answer where nothing is to change. Runs on the
- * leader against what it has applied; the event's preconditions guard against what else is under
- * way. All judgement is here and none in {@link Applier}.
+ * Validates a command and turns it into an event, or into an answer if nothing changes.
+ *
+ * <p>It runs on the leader against the applied tables. The event's preconditions protect it from
+ * other commands in flight. All policy decisions are made here, and none in {@link Applier}.
  */
 public final class Planner {
 
     private Planner() {}
 
-    /** Plans a command in a group of one peer, this one. */
+    /** Plans a command without any observations or other metadata peers. */
     public static Plan plan(TablesView tables, Command command) {
         return plan(tables, new GroupState(List.of(), "", 0, Duration.ZERO), command);
     }
 
-    /** Plans a command; reads the tables only. */
+    /** Plans a command. Only reads the tables. */
     public static Plan plan(TablesView tables, GroupState group, Command command) {
         return switch (CommandPlanner.plan(tables, group.view(), command)) {
             case Decision.Answered(Answer answer) -> new Answered(answer);

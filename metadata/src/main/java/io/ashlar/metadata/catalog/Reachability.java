@@ -16,12 +16,13 @@ import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /**
- * Which servers reach each other, by what they report with their heartbeats. In the leader's memory
- * only. Thread-safe; time is passed in, as nanoseconds of any monotonic clock.
+ * Tracks which servers can reach each other, from their heartbeat reports. The state is kept only
+ * in the leader's memory. Thread-safe.
  *
- * <p>A report says that one server finds no way to another; which of the two is at fault, it cannot
- * say. So a server counts as cut off only if it and more than half of the others do not reach each
- * other, the worst first: a single one that reports everybody is cut off itself, and spoils nobody.
+ * <p>A report shows that one server cannot reach another, but not which of them is at fault. A
+ * server therefore counts as cut off only if it is disconnected from more than half of the others,
+ * and the worst one is removed first. A server that reports all others as unreachable is then the
+ * only one cut off.
  */
 public final class Reachability {
 
@@ -29,20 +30,20 @@ public final class Reachability {
 
     private final Map<ServerId, LastReport> lastReports = new HashMap<>();
 
-    /** Knows nothing. */
+    /** Creates a tracker without reports. */
     public Reachability() {}
 
-    /** A new leadership begins: what the last leader was told is not known here. */
+    /** Discards all reports after an election. */
     public synchronized void restart() {
         lastReports.clear();
     }
 
-    /** Counts a heartbeat. */
+    /** Records the report of a heartbeat. */
     public synchronized void heard(Query.Heartbeat heartbeat) {
         lastReports.put(heartbeat.server(), new LastReport(heartbeat.nonce(), heartbeat.report()));
     }
 
-    /** What the processes that are alive have said last. */
+    /** Returns the last report of each live server process. */
     public synchronized Map<ServerId, ServerReport> reports(TablesView tables) {
         Map<ServerId, ServerReport> reports = new HashMap<>();
         for (ServerRow row : tables.servers().rows()) {
@@ -53,7 +54,7 @@ public final class Reachability {
         return reports;
     }
 
-    /** Without what concerns servers that are gone, or another process of them. */
+    /** Removes the entries about servers that have expired or restarted since. */
     private static ServerReport current(TablesView tables, ServerReport report) {
         if (report.unreached().isEmpty()) {
             return report;
@@ -75,7 +76,7 @@ public final class Reachability {
                 report.masterKeys());
     }
 
-    /** The living servers that are cut off from too many of the others. */
+    /** Returns the live servers that are partitioned from most of the others. */
     public static Set<ServerId> cutOff(TablesView tables, Map<ServerId, ServerReport> reports) {
         Map<ServerId, Set<ServerId>> apart = disconnectedPairs(reports);
         if (apart.isEmpty()) {
@@ -104,7 +105,7 @@ public final class Reachability {
         }
     }
 
-    /** From which others each server is apart, in either direction. */
+    /** Maps each server to those from which it is disconnected, in either direction. */
     private static Map<ServerId, Set<ServerId>> disconnectedPairs(
             Map<ServerId, ServerReport> reports) {
         Map<ServerId, Set<ServerId>> apart = new HashMap<>();

@@ -32,12 +32,15 @@ import java.util.stream.Stream;
 /** Answers queries from the tables. */
 public final class Reader {
 
-    /** In one answer. */
+    /** The limit for one answer. */
     private static final int MAX_CLUSTER_EVENTS = 1000;
 
     private Reader() {}
 
-    /** Answers; the caller counts a heartbeat, and adds what it has to tell the server. */
+    /**
+     * Answers a query. For a heartbeat, the caller also renews the session and adds handovers,
+     * reconnects and the notice.
+     */
     public static Answer answer(TablesView tables, GroupState group, Query query) {
         return switch (query) {
             case Query.ListVolumes q -> VolumeLists.answer(tables, group.view(), q);
@@ -94,7 +97,10 @@ public final class Reader {
         };
     }
 
-    /** Everybody who is alive may have to copy: who coordinates what changes all the time. */
+    /**
+     * Divides the copy budget evenly among all live servers, because any of them may become a
+     * coordinator at any time.
+     */
     private static long copyShare(TablesView tables) {
         long budget = tables.cluster().settings().copyBytesPerSecond();
         if (budget == 0) {
@@ -120,7 +126,7 @@ public final class Reader {
                 details ? problems(tables, group.observed()) : List.of());
     }
 
-    /** What an operator should know of servers and schedules. */
+    /** Returns the problems of servers and schedules. */
     public static List<Problem> problems(TablesView tables, Observed observed) {
         return new Problems(tables, observed.view()).ofServersAndSchedules();
     }

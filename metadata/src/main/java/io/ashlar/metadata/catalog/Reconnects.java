@@ -16,25 +16,26 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Volumes whose clients are to connect anew. The leader tells every server with the answers to its
- * heartbeats, and who asked hears from it which have yet to do it: a client may be connected
- * anywhere, whoever holds the lease. In the leader's memory only, as {@link Handovers}; a new
- * leader knows it when it is asked again. For one thread; time is passed in, as nanoseconds of any
- * monotonic clock.
+ * Tracks requests that a volume's clients reconnect. The leader passes each request to all servers
+ * in their heartbeat answers, because a client may be connected to any server. The caller polls for
+ * the servers that are still pending.
+ *
+ * <p>Requests are kept only in the leader's memory, as in {@link Handovers}. A new leader learns of
+ * one when the caller repeats it. Not thread-safe. Times are nanoseconds of a monotonic clock.
  */
 public final class Reconnects {
 
-    /** Since it was last asked for. */
+    /** A request expires this long after it was last repeated. */
     private static final long REQUEST_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
 
     private record Request(VolumeId volume, long at) {}
 
     private final Map<Long, Request> wanted = new HashMap<>();
 
-    /** Nothing is wanted. */
+    /** Creates a tracker without requests. */
     public Reconnects() {}
 
-    /** Who has yet to do what is asked for; the reports say who has. */
+    /** Answers with the live servers whose reports do not confirm the request yet. */
     static Answer plan(
             TablesView tables, Map<ServerId, ServerReport> reports, Query.WantReconnect query) {
         Optional<VolumeId> volume = tables.names().get(query.volume());
@@ -53,12 +54,12 @@ public final class Reconnects {
         return new Answer.Reconnect(volume.get(), query.number(), awaited);
     }
 
-    /** Servers are to be told for a while. */
+    /** Records or renews a request. */
     public void want(Answer.Reconnect reconnect, long now) {
         wanted.put(reconnect.number(), new Request(reconnect.volume(), now));
     }
 
-    /** What to tell every server now. */
+    /** Returns the unexpired requests, which go to every server. */
     public List<Answer.Reconnect> current(long now) {
         wanted.values().removeIf(w -> now - w.at() > REQUEST_TIMEOUT_NANOS);
         return wanted.entrySet().stream()

@@ -27,24 +27,27 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Plans where mirrors are to be when a server or device has been gone for longer than the grace
- * period, or a server is to be drained: first one more mirror, then, once enough that stay are in
- * sync, the old one goes. Never the other way round, and never a member of an in-sync set. The
- * leader plans; every peer watches how long something has been gone ({@link Outages}), for it may
- * lead next. For one thread.
+ * Plans mirror moves off a draining server, and off a server or device that has been down for
+ * longer than the grace period. It first adds a mirror, and removes the old one only when enough
+ * others are in sync. It never removes a member of an in-sync set.
  *
- * <p>What follows from the tables is planned, not what was planned before: a server that returns in
- * time gets its mirrors back, and whichever copy is not needed goes.
+ * <p>Every pass plans from the tables alone, not from earlier plans. A server that returns in time
+ * therefore keeps its mirrors, and the surplus copy is removed.
+ *
+ * <p>Only the leader plans, but every metadata peer tracks outages ({@link Outages}), because it
+ * may become the leader. Not thread-safe.
  */
 public final class Repairs {
 
-    /** Bounds what one look puts into the log. */
+    /** Bounds the log entries that one pass proposes. */
     private static final int MAX_PLANS_PER_PASS = 64;
 
-    /** An extent has at most so many times the mirrors that it should have, gone ones included. */
+    /** An extent has at most this multiple of its required mirrors, including lost ones. */
     private static final int MAX_MIRROR_FACTOR = 2;
 
-    /** Of those that are unsettled, and of those on devices that are to be left: bounds a look. */
+    /**
+     * Applies separately to unsettled extents, and to extents on devices that are being vacated.
+     */
     private static final int MAX_EXTENTS_PER_PASS = 256;
 
     private static final ExtentId FIRST = new ExtentId(1);
@@ -52,32 +55,32 @@ public final class Repairs {
 
     private final Outages outages = new Outages();
 
-    /** Where the next look goes on, in the table unsettled and on each device. */
+    /** The cursors for the next pass: in the unsettled index, and on each device. */
     private ExtentId next = FIRST;
 
     private final Map<DeviceId, DeviceMirror> nextOn = new HashMap<>();
 
-    /** A new leadership begins. */
+    /** Resets the cursors after an election. */
     public void restart() {
         next = FIRST;
         nextOn.clear();
     }
 
-    /** A look at the tables of a peer that does not lead; time as for {@link #due}. */
+    /** Tracks outages on a follower. The time is as for {@link #due}. */
     public void watch(TablesView tables, long now) {
         outages.watch(tables, Set.of(), now);
     }
 
-    /** What has to be planned now, as far as the tables alone tell. */
+    /** Returns the commands to propose now, assuming that no server is cut off. */
     public List<Command> due(TablesView tables, long now) {
         return due(tables, Set.of(), now);
     }
 
     /**
-     * What has to be planned now; time in nanoseconds of any monotonic clock. Where there is more
-     * to look at than one look does, the next ones go on.
+     * Returns the commands to propose now. Each call does a bounded amount of work, and the next
+     * call continues from there. Times are nanoseconds of a monotonic clock.
      *
-     * @param cutOff living servers that others do not reach: they are as good as gone
+     * @param cutOff live servers that count as down because they are partitioned from the others
      */
     public List<Command> due(TablesView tables, Set<ServerId> cutOff, long now) {
         long grace = tables.cluster().settings().repairAfter().toNanos();
@@ -120,10 +123,10 @@ public final class Repairs {
         }
 
         /**
-         * Plans for the extents of some rows of an index.
+         * Plans the extents of one page of an index.
          *
-         * @param most rows there could be: with fewer, these are the last
-         * @return where the next look goes on; empty if these were the last
+         * @param most the page size; a shorter page is the last one
+         * @return the cursor for the next pass; empty after the last page
          */
         <K, V> Optional<K> at(
                 List<Map.Entry<K, V>> rows, int most, Function<Map.Entry<K, V>, ExtentId> extent) {
@@ -145,7 +148,7 @@ public final class Repairs {
         }
     }
 
-    /** Devices whose mirrors should be elsewhere. */
+    /** Returns the devices whose mirrors must move elsewhere. */
     private Set<DeviceId> leaving(TablesView tables, long now, long grace) {
         Set<ServerId> servers = new HashSet<>();
         for (ServerRow server : tables.servers().rows()) {
@@ -178,7 +181,8 @@ public final class Repairs {
         }
         retireSurplus(row, wanted, staying, retiring);
         List<MirrorId> kept = new ArrayList<>(row.mirrors());
-        // While members do not answer, an operator may need any other, however old it is (P6).
+        // While in-sync mirrors are unreachable, an operator may need any other mirror, however
+        // stale (P6).
         List<MirrorId> online =
                 row.current().stream().filter(m -> Availability.isOnline(tables, m)).toList();
         if (online.stream().filter(staying::contains).count() >= wanted) {
@@ -186,8 +190,8 @@ public final class Repairs {
         } else if (!online.isEmpty()
                 && staying.size() < wanted
                 && kept.size() >= MAX_MIRROR_FACTOR * wanted) {
-            // Lost again and again before it was in sync: what is of no use makes room. The oldest
-            // one is the last to go: it may have been in sync, and all that an operator has left.
+            // Replacements keep failing before they are in sync, so drop one to allow another. Keep
+            // the oldest longest: it may once have been in sync, and be the operator's only copy.
             retiring.stream()
                     .filter(m -> !row.inSync().contains(m))
                     .max(Comparator.naturalOrder())
@@ -198,7 +202,8 @@ public final class Repairs {
                 staying.size() < wanted && kept.size() < MAX_MIRROR_FACTOR * wanted
                         ? place(tables, placement, staying, volume.extentSize(row.index()))
                         : Optional.empty();
-        // Nothing retires for which there is no place: it would only stop being brought back.
+        // Retire nothing without a replacement: that would only stop the mirror from being
+        // resynced.
         boolean unplaceable = staying.size() < wanted && addOn.isEmpty();
         List<MirrorId> next = unplaceable ? List.of() : retiring;
         boolean unchanged =
@@ -209,7 +214,7 @@ public final class Repairs {
                         new Command.PlanMirrors(row.id(), row.planVersion(), kept, next, addOn));
     }
 
-    /** Of too many, those go that are not in sync, and the newest first. */
+    /** Retires surplus mirrors: those out of sync first, and the newest first. */
     private static void retireSurplus(
             ExtentRow row, int wanted, List<MirrorId> staying, List<MirrorId> retiring) {
         long inSync = row.inSync().stream().filter(staying::contains).count();

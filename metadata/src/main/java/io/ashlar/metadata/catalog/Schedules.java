@@ -24,22 +24,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Has snapshots taken and ended as schedules ask for it. What is due follows from the tables and
- * the time, so a new leader goes on where the last one was, and what a group missed that was down
- * is made up for with one snapshot. For one thread.
+ * Runs snapshot schedules on the leader: starts due snapshots, deletes surplus ones, and times out
+ * those that are never taken. Not thread-safe.
+ *
+ * <p>Due work is derived from the tables and the time, so a new leader continues where the previous
+ * one stopped. Due times missed during an outage cause one snapshot.
  */
 public final class Schedules {
 
-    /** So long coordinators have for a snapshot. */
+    /** The time that coordinators have to take a scheduled snapshot. */
     private static final Duration SCHEDULED_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Whoever asked for a snapshot by hand has gone away long before. */
+    /** The time for a manual snapshot. Its caller has given up long before this. */
     private static final Duration MANUAL_TIMEOUT = Duration.ofMinutes(10);
 
-    /** Until a device has given a snapshot's space back, and its server has said so. */
+    /** The time for a device to reclaim a snapshot's space, and for its server to report that. */
     private static final Duration RECLAIM_DELAY = Duration.ofSeconds(30);
 
-    /** A device with less free than this part of it, or this many bytes, is about to be full. */
+    /** A device is nearly full if its free space is below both 1/32 of its size and 16 GiB. */
     private static final int RESERVE_DIVISOR = 32;
 
     private static final long MAX_RESERVE_BYTES = 16L << 30;
@@ -48,10 +50,10 @@ public final class Schedules {
     private final Map<DeviceId, Long> reclaimedAt = new HashMap<>();
     private final Map<SnapshotId, Long> planned = new HashMap<>();
 
-    /** Nothing is known yet. */
+    /** Creates a scheduler without state. */
     public Schedules() {}
 
-    /** A new leadership begins: space may be on its way back. */
+    /** Resets the in-memory state after an election. */
     public void restart() {
         settled.clear();
         reclaimedAt.clear();
@@ -59,11 +61,11 @@ public final class Schedules {
     }
 
     /**
-     * What has to be planned now.
+     * Returns the commands to propose now.
      *
-     * @param reports what living servers have said last
-     * @param now in ms since 1970: says which moment of a rhythm it is
-     * @param nanos of any monotonic clock: says how long something takes
+     * @param reports the last heartbeat report of each live server
+     * @param now the time in ms since 1970, which decides which schedules are due
+     * @param nanos a monotonic time, which measures timeouts
      */
     public List<Command> due(
             TablesView tables, Map<ServerId, ServerReport> reports, long now, long nanos) {
@@ -72,7 +74,7 @@ public final class Schedules {
         Set<Long> inFlight = inFlight(tables, nanos, due);
         for (ScheduleRow schedule : schedules) {
             if (inFlight.contains(schedule.id())) {
-                continue; // one after the other
+                continue; // a schedule has one run in flight at a time
             }
             if (schedule.due(now)) {
                 due.add(new Command.FireSchedule(schedule.id(), schedule.moment(now), now));
@@ -88,7 +90,10 @@ public final class Schedules {
         return due;
     }
 
-    /** Schedules with a snapshot that is to be taken; one that never is ends, whoever asked. */
+    /**
+     * Returns the schedules that have a planned snapshot. Also abandons any snapshot that has timed
+     * out, scheduled or manual.
+     */
     private Set<Long> inFlight(TablesView tables, long nanos, List<Command> due) {
         Set<Long> inFlight = new HashSet<>();
         Set<SnapshotId> found = new HashSet<>();
@@ -97,7 +102,7 @@ public final class Schedules {
                     SnapshotRow row =
                             tables.snapshots().get(new SnapshotKey(volume, id)).orElseThrow();
                     found.add(id);
-                    // Since this leader saw it: clocks of others, and its own before, may be wrong.
+                    // Count from when this leader first saw it, because wall clocks may be wrong.
                     long since = planned.computeIfAbsent(id, _ -> nanos);
                     boolean manual = row.schedule() == 0;
                     boolean first = manual || inFlight.add(row.schedule());
@@ -114,7 +119,7 @@ public final class Schedules {
         return inFlight;
     }
 
-    /** Only what a schedule made ends with it. */
+    /** A schedule deletes only the snapshots that it created. */
     private static List<Command> surplus(TablesView tables, ScheduleRow schedule) {
         List<Command> surplus = new ArrayList<>();
         for (VolumeId volume : schedule.volumes()) {
@@ -128,7 +133,10 @@ public final class Schedules {
         return surplus;
     }
 
-    /** Of each device that is about to be full the oldest snapshot goes, and then one waits. */
+    /**
+     * Deletes the oldest scheduled snapshot on each nearly full device, then waits for the space to
+     * be reclaimed.
+     */
     private void reclaimSpace(
             TablesView tables, Map<ServerId, ServerReport> reports, long nanos, List<Command> due) {
         for (ServerReport report : reports.values()) {

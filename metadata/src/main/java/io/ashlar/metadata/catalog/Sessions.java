@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leader's view of who is alive: when each process was last heard, in its memory only. What is
- * replicated is the change, by the commands that {@link #due} returns. Thread-safe; time is passed
- * in, as nanoseconds of any monotonic clock.
+ * Tracks the last heartbeat of each server process, in the leader's memory. Only changes of session
+ * state are replicated, through the commands that {@link #due} returns. Thread-safe. Times are
+ * nanoseconds of a monotonic clock.
  */
 public final class Sessions {
 
@@ -23,7 +23,7 @@ public final class Sessions {
     private final Map<ServerId, Heard> heard = new HashMap<>();
 
     /**
-     * Begins with a full term for everybody.
+     * Creates a tracker in which every server starts with a full term.
      *
      * @param term how long a session lasts without a heartbeat
      */
@@ -31,17 +31,17 @@ public final class Sessions {
         this.termNanos = term.toNanos();
     }
 
-    /** A new leadership begins: whom the last leader heard is not known here. */
+    /** Discards all heartbeats after an election, so that every server gets a full term. */
     public synchronized void restart() {
         heard.clear();
     }
 
-    /** Counts a heartbeat. */
+    /** Records a heartbeat. */
     public synchronized void touch(ServerId server, long nonce, long now) {
         heard.put(server, new Heard(nonce, now));
     }
 
-    /** The living processes of which a heartbeat is missing. */
+    /** Returns the live servers whose last heartbeat is more than a quarter of a term old. */
     public synchronized List<ServerRow> quiet(TablesView tables, long now) {
         return tables.servers().rows().stream()
                 .filter(row -> row.state() == ServerState.ALIVE)
@@ -49,7 +49,7 @@ public final class Sessions {
                 .toList();
     }
 
-    /** Whether all servers live, and no session can end within half a term. */
+    /** Whether all servers are alive, and no session can expire within half a term. */
     public synchronized boolean steady(TablesView tables, long now) {
         for (ServerRow row : tables.servers().rows()) {
             if (row.state() != ServerState.ALIVE
@@ -61,9 +61,10 @@ public final class Sessions {
     }
 
     /**
-     * A process is known to have ended: its session has, too, unless it was heard meanwhile.
+     * Expires the session of a process that is known to have exited, unless a later heartbeat has
+     * arrived.
      *
-     * @param since when it had ended at the latest
+     * @param since a time by which the process had exited
      */
     public synchronized void ended(ServerRow row, long since) {
         if (lastHeard(row).filter(at -> at - since <= 0).isPresent()) {
@@ -71,7 +72,7 @@ public final class Sessions {
         }
     }
 
-    /** What has to be said of the servers in the tables now. */
+    /** Returns the commands that expire or restore sessions now. */
     public synchronized List<Command> due(TablesView tables, long now) {
         List<Command> due = new ArrayList<>();
         for (ServerRow row : tables.servers().rows()) {

@@ -15,19 +15,20 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What lacks mirrors in sync, counted from the indexes: what is whole costs nothing.
+ * Counts of extents and volumes that lack mirrors. They are computed from the indexes, so healthy
+ * volumes are not read.
  *
- * @param extents with fewer mirrors that answer than they should have
- * @param moving extents of which a mirror is being replaced or moved
- * @param degraded living volumes with such extents
- * @param unavailable volumes of which some extent has no such mirror
+ * @param extents the number of extents with fewer reachable in-sync mirrors than required
+ * @param moving the number of extents with a mirror that is being replaced or moved
+ * @param degraded the volumes that have an extent with too few mirrors, and are not deleted
+ * @param unavailable the volumes that have an extent without any reachable in-sync mirror
  */
 public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<VolumeId> unavailable) {
 
     /**
-     * Counts.
+     * Computes the counts.
      *
-     * @param missing devices whose mirrors do not answer
+     * @param missing the devices whose mirrors are unreachable
      */
     public static Shortage of(TablesView tables, Set<DeviceId> missing) {
         Count count = new Count();
@@ -41,7 +42,7 @@ public record Shortage(int extents, int moving, Set<VolumeId> degraded, Set<Volu
                             tables.extents().get(id).orElseThrow(),
                             missing);
                 });
-        // The mirrors of all others are in sync, and as many as there should be.
+        // Every other extent has the required number of mirrors, all in sync.
         Map<VolumeExtent, Integer> gone = new HashMap<>();
         for (DeviceId device : missing) {
             tables.placed()

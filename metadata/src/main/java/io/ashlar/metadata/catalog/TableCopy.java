@@ -26,14 +26,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The tables as a list of rows, and tables made of such a list. Who wrote the list may have been a
- * person: what does not fit together is refused, and nothing is mended.
+ * Exports the tables as a list of rows, and builds tables from such a list. The list may have been
+ * edited by hand, so inconsistent rows are refused, and never repaired.
  */
 public final class TableCopy {
 
     private TableCopy() {}
 
-    /** Every row from which the others follow; what a row names comes before it. */
+    /**
+     * Emits all rows of the primary tables. Servers, devices and volumes come before the rows that
+     * depend on them.
+     */
     public static void read(TablesView tables, Consumer<? super TableRow> to) {
         to.accept(new TableRow.Cluster(tables.cluster()));
         tables.servers().scan((_, row) -> to.accept(new TableRow.Server(row)));
@@ -50,9 +53,9 @@ public final class TableCopy {
     }
 
     /**
-     * Adds a row to tables that are being made.
+     * Adds a row to tables that are being imported.
      *
-     * @throws StorageException {@code INVALID} if it is there already
+     * @throws StorageException {@code INVALID} if its key already exists
      */
     public static void put(Tables tables, TableRow row) {
         switch (row) {
@@ -77,9 +80,9 @@ public final class TableCopy {
     }
 
     /**
-     * Makes the tables that follow from the others, when all rows are there.
+     * Checks the imported rows, and builds the derived tables. Call it after the last row.
      *
-     * @throws StorageException {@code INVALID} naming a row that does not fit to the others
+     * @throws StorageException {@code INVALID}, naming an inconsistent row
      */
     public static void complete(Tables tables) {
         check(tables.cluster().id().isPresent(), () -> "the cluster's id is missing");

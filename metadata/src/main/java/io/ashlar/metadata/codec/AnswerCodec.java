@@ -18,7 +18,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 
-/** Answers inside replies. */
+/** Encodes and decodes the answers inside replies. */
 final class AnswerCodec {
 
     private AnswerCodec() {}

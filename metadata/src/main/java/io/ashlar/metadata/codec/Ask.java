@@ -3,18 +3,18 @@ package io.ashlar.metadata.codec;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 
-/** What a client sends to a peer as a read. */
+/** A read-only request from a client to a metadata peer. */
 public sealed interface Ask {
 
     /** A query. */
     record Of(Query query) implements Ask {}
 
-    /** A command that was found to change nothing: its answer, read linearizably. */
+    /** Asks for the linearizable answer to a command that the leader found to change nothing. */
     record Decide(Command command) implements Ask {}
 
-    /** Which events a peer can apply; answered by whoever is asked, leader or not. */
+    /** Asks for a peer's feature level. Followers answer it too. */
     record Abilities() implements Ask {}
 
-    /** Any answer from whoever leads: finds the leader. */
+    /** Finds the leader: only the leader answers it. */
     record Locate() implements Ask {}
 }

@@ -11,14 +11,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Several commands or questions in one call, their events in one entry of the log, and their
- * replies. A single command or event has the bytes that it has by itself, which every version
- * reads. Reading fails as it does for a single one.
+ * Encodes and decodes batches: several commands or queries in one call, their events in one log
+ * entry, and their replies. A single command or event keeps its unbatched encoding, which every
+ * version reads. Decoding errors are the same as for a single message.
  */
 public final class BatchCodec {
     private BatchCodec() {}
 
-    /** A call with at least one command. */
+    /** Encodes one or more commands. */
     public static byte[] ofCommands(List<Command> commands) {
         return commands.size() == 1
                 ? CommandCodec.toBytes(commands.getFirst())
@@ -28,7 +28,7 @@ public final class BatchCodec {
                         .toByteArray();
     }
 
-    /** Those of a call; at least one. */
+    /** Decodes the requests of a call. There is at least one. */
     public static List<Command> commands(ByteBuffer bytes) {
         return Parsing.parse(
                 "command",
@@ -37,7 +37,7 @@ public final class BatchCodec {
                 p -> each(p, p.getBatchList(), CommandCodec::decode));
     }
 
-    /** An entry with at least one event. */
+    /** Encodes one or more events as a log entry. */
     public static byte[] ofEvents(List<Stamped> events) {
         return events.size() == 1
                 ? EventCodec.toBytes(events.getFirst())
@@ -47,7 +47,7 @@ public final class BatchCodec {
                         .toByteArray();
     }
 
-    /** Those of an entry; at least one. */
+    /** Decodes the events of a log entry. There is at least one. */
     public static List<Stamped> events(ByteBuffer bytes) {
         return Parsing.parse(
                 "event",
@@ -56,7 +56,7 @@ public final class BatchCodec {
                 p -> each(p, p.getBatchList(), EventCodec::decodeStamped));
     }
 
-    /** The replies to the first commands of a call that had several. */
+    /** Encodes the replies to a prefix of a batch of commands. */
     public static byte[] ofReplies(List<Reply> replies) {
         return Requests.Reply.newBuilder()
                 .addAllBatch(replies.stream().map(ReplyCodec::encode).toList())
@@ -65,9 +65,9 @@ public final class BatchCodec {
     }
 
     /**
-     * The replies to the first of so many commands; at least one. A single reply to several
-     * commands is what a peer kept of an earlier attempt. It does not say whose it is, so all are
-     * planned again.
+     * Decodes the replies to a prefix of a batch of commands. There is at least one. An unbatched
+     * reply to a batch was cached by the peer from an earlier attempt. It does not identify its
+     * command, so all commands are planned again.
      */
     public static List<Reply> replies(ByteBuffer bytes, int commands) {
         return Parsing.parse(
@@ -80,7 +80,7 @@ public final class BatchCodec {
                                 : each(p, p.getBatchList(), ReplyCodec::decode));
     }
 
-    /** A call with at least one question. */
+    /** Encodes one or more queries. */
     public static byte[] ofAsks(List<Ask> asks) {
         return QueryCodec.encodeAsk(asks.getFirst()).toBuilder()
                 .addAllMore(asks.stream().skip(1).map(QueryCodec::encodeAsk).toList())
@@ -88,7 +88,7 @@ public final class BatchCodec {
                 .toByteArray();
     }
 
-    /** Those of a call; at least one. */
+    /** Decodes the requests of a call. There is at least one. */
     public static List<Ask> asks(ByteBuffer bytes) {
         return Parsing.parse(
                 "query",
@@ -100,12 +100,12 @@ public final class BatchCodec {
                                 .toList());
     }
 
-    /** The replies to the first questions of a call; at least one. */
+    /** Decodes the replies to a prefix of a batch of queries. There is at least one. */
     public static List<Reply> answers(ByteBuffer bytes) {
         return replies(bytes, 1);
     }
 
-    /** Answers questions in turn until the replies have so many bytes. */
+    /** Answers queries in order, and stops once the encoded replies reach {@code enough} bytes. */
     public static byte[] ofAnswers(List<Ask> asks, Function<Ask, Reply> answer, int enough) {
         Requests.Reply.Builder all = Requests.Reply.newBuilder();
         for (int i = 0, bytes = 0; i < asks.size() && bytes < enough; i++) {

@@ -11,18 +11,18 @@ import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** What clients submit. */
+/** Encodes and decodes commands. */
 public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** To bytes. */
+    /** Encodes a command. */
     public static byte[] toBytes(Command command) {
         return encode(command).toByteArray();
     }
 
     /**
-     * From bytes.
+     * Decodes a command.
      *
      * @throws io.ashlar.common.error.StorageException {@code CORRUPT}, or {@code WRONG_VERSION} for
      *     a command of a later version

@@ -12,18 +12,18 @@ import io.ashlar.metadata.proto.Events;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
-/** What the log carries. */
+/** Encodes and decodes the events in the Raft log. */
 public final class EventCodec {
 
     private EventCodec() {}
 
-    /** To the bytes of a log entry. */
+    /** Encodes an event as a log entry. */
     public static byte[] toBytes(Event event) {
         return encode(event).toByteArray();
     }
 
     /**
-     * From the bytes of a log entry.
+     * Decodes the event of a log entry.
      *
      * @throws io.ashlar.common.error.StorageException {@code CORRUPT}, or {@code WRONG_VERSION} for
      *     an event of a later version
@@ -32,7 +32,7 @@ public final class EventCodec {
         return Parsing.parse("event", Events.Event.parser(), bytes, EventCodec::decode);
     }
 
-    /** To the bytes of a log entry, with what the log has besides. */
+    /** Encodes an event as a log entry, with its timestamp and renumbering flag. */
     public static byte[] toBytes(Stamped stamped) {
         return encodeStamped(stamped).toByteArray();
     }

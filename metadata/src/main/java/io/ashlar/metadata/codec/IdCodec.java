@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The small values that rows, events and requests share. */
+/** Encodes and decodes ids and other small values that rows, events and requests share. */
 final class IdCodec {
 
     private IdCodec() {}

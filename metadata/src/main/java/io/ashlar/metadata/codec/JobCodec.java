@@ -11,11 +11,11 @@ import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.model.RunnerRow;
 import io.ashlar.metadata.proto.Rows;
 
-/** The rows of the tables jobs, runners and backups. */
+/** Encodes and decodes the rows of the jobs, runners and backups tables. */
 public final class JobCodec {
     private JobCodec() {}
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.JobRow encode(JobRow row) {
         return Rows.JobRow.newBuilder()
                 .setId(row.id())
@@ -27,7 +27,7 @@ public final class JobCodec {
                 .build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static JobRow decode(Rows.JobRow p) {
         BackupTask task =
                 switch (p.getTaskCase()) {
@@ -93,7 +93,7 @@ public final class JobCodec {
                         p.getKeepMonthly()));
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.RunnerRow encode(RunnerRow row) {
         return Rows.RunnerRow.newBuilder()
                 .setId(row.id())
@@ -102,12 +102,12 @@ public final class JobCodec {
                 .build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static RunnerRow decode(Rows.RunnerRow p) {
         return new RunnerRow(p.getId(), p.getName(), p.getJob());
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.BackupRow encode(BackupRow row) {
         return Rows.BackupRow.newBuilder()
                 .setVolume(row.volume().value())
@@ -118,7 +118,7 @@ public final class JobCodec {
                 .build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static BackupRow decode(Rows.BackupRow p) {
         return new BackupRow(
                 new VolumeId(p.getVolume()),

@@ -4,7 +4,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.proto.Events;
 
-/** The events of jobs and runners. */
+/** Encodes and decodes the events of jobs and runners. */
 final class JobEventCodec {
     private JobEventCodec() {}
 

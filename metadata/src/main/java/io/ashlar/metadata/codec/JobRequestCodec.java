@@ -8,7 +8,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.Recurrence;
 import io.ashlar.metadata.proto.Requests;
 
-/** The commands, queries and answers of jobs and runners. */
+/** Encodes and decodes the commands, queries and answers of jobs and runners. */
 final class JobRequestCodec {
     private JobRequestCodec() {}
 

@@ -6,22 +6,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The trailer of a server's request and of its reply. It is appended to the message's bytes, and is
- * an unknown field to every other parser.
+ * Encodes and decodes the trailer with log marks on a server's request and on its reply. The
+ * trailer is appended to the message's bytes, and other parsers skip it as an unknown field.
  */
 public final class MarkCodec {
 
     /**
-     * A trailer.
+     * The content of a trailer.
      *
-     * @param marks of a request, what the server has seen; of a reply, the newest entry
-     * @param refusal of a reply: why the request was not carried out
+     * @param marks in a request, the entries that the server has seen; in a reply, the newest entry
+     * @param refusal in a reply, the reason why the request was not executed
      */
     public record Trailer(List<LogMark> marks, Optional<String> refusal) {}
 
     private MarkCodec() {}
 
-    /** The bytes to append. */
+    /** Returns the bytes to append to a message. */
     public static byte[] toBytes(Trailer trailer) {
         Requests.Marks.Builder marks = Requests.Marks.newBuilder();
         for (LogMark mark : trailer.marks()) {
@@ -35,7 +35,7 @@ public final class MarkCodec {
         return Requests.Trailer.newBuilder().setMarks(marks).build().toByteArray();
     }
 
-    /** The trailer of a whole message, if it has one. */
+    /** Extracts the trailer from a complete message, if it has one. */
     public static Optional<Trailer> fromBytes(ByteBuffer message) {
         return Parsing.parse(
                 "trailer",

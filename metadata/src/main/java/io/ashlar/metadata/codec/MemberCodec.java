@@ -7,7 +7,7 @@ import io.ashlar.metadata.event.MemberEvent;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
 
-/** Changes of in-sync sets, as proposed and as recorded. */
+/** Encodes and decodes changes of in-sync sets, in commands and in events. */
 final class MemberCodec {
 
     private MemberCodec() {}

@@ -6,12 +6,12 @@ import io.ashlar.metadata.model.NewsRow;
 import io.ashlar.metadata.proto.Rows;
 import java.util.Arrays;
 
-/** What has happened, as rows and in answers. */
+/** Encodes and decodes cluster events, in rows and in answers. */
 public final class NewsCodec {
 
     private NewsCodec() {}
 
-    /** To a row. */
+    /** Converts to protobuf. */
     public static Rows.NewsRow encode(NewsRow row) {
         return Rows.NewsRow.newBuilder()
                 .setNumber(row.number())
@@ -25,7 +25,7 @@ public final class NewsCodec {
                 .build();
     }
 
-    /** From a row; a kind of a later version is unknown. */
+    /** Converts from protobuf. A kind of a later version becomes {@code UNKNOWN}. */
     public static NewsRow decode(Rows.NewsRow p) {
         return new NewsRow(
                 p.getNumber(),
@@ -41,7 +41,7 @@ public final class NewsCodec {
                 p.getText());
     }
 
-    /** To the row. */
+    /** Converts to protobuf. */
     public static Rows.NewsRange encode(NewsRange range) {
         return Rows.NewsRange.newBuilder()
                 .setFirst(range.first())
@@ -50,7 +50,7 @@ public final class NewsCodec {
                 .build();
     }
 
-    /** From the row. */
+    /** Converts from protobuf. */
     public static NewsRange decode(Rows.NewsRange p) {
         return new NewsRange(p.getFirst(), p.getNext(), p.getBytes());
     }

@@ -8,12 +8,15 @@ import io.ashlar.common.error.StorageException;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** Parses bytes that are not trusted, and says what they were meant to be where they are not. */
+/** Parses untrusted bytes. Errors name the kind of message that was expected. */
 final class Parsing {
 
     private Parsing() {}
 
-    /** Parses a message and turns it into a record, whose own checks are part of the parse. */
+    /**
+     * Parses a message and converts it to a record. A failed check in the record counts as a parse
+     * error.
+     */
     static <P extends MessageLite, T> T parse(
             String what, Parser<P> parser, ByteBuffer bytes, Function<P, T> record) {
         try {
@@ -24,7 +27,9 @@ final class Parsing {
         }
     }
 
-    /** A oneof that is not set, or set to what only a later version knows. */
+    /**
+     * Returns the error for a oneof that is unset, or has a case that only a later version knows.
+     */
     static StorageException unknownKind(String what) {
         return new StorageException(
                 ErrorCode.WRONG_VERSION,

@@ -12,12 +12,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What clients ask. */
+/** Encodes and decodes queries and other read-only requests. */
 public final class QueryCodec {
 
     private QueryCodec() {}
 
-    /** To bytes. */
+    /** Encodes a request. */
     public static byte[] toBytes(Ask ask) {
         return encodeAsk(ask).toByteArray();
     }
@@ -34,7 +34,7 @@ public final class QueryCodec {
     }
 
     /**
-     * From bytes.
+     * Decodes a request.
      *
      * @throws io.ashlar.common.error.StorageException {@code CORRUPT}, or {@code WRONG_VERSION} for
      *     a query of a later version

@@ -4,12 +4,12 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.proto.Requests;
 import java.nio.ByteBuffer;
 
-/** What a peer sends back. */
+/** Encodes and decodes the replies of metadata peers. */
 public final class ReplyCodec {
 
     private ReplyCodec() {}
 
-    /** To bytes. */
+    /** Encodes a reply. */
     public static byte[] toBytes(Reply reply) {
         return encode(reply).toByteArray();
     }
@@ -26,7 +26,7 @@ public final class ReplyCodec {
     }
 
     /**
-     * From bytes.
+     * Decodes a reply.
      *
      * @throws io.ashlar.common.error.StorageException {@code CORRUPT}, or {@code WRONG_VERSION} for
      *     a reply of a later version

@@ -10,7 +10,7 @@ import io.ashlar.metadata.model.VolumeHealth;
 import io.ashlar.metadata.proto.Requests;
 import java.time.Duration;
 
-/** What servers report, and what follows from it for people. */
+/** Encodes and decodes the heartbeat reports of servers, and the problems derived from them. */
 final class ReportCodec {
 
     private ReportCodec() {}

@@ -10,7 +10,7 @@ import io.ashlar.metadata.model.InSyncMirror;
 import io.ashlar.metadata.proto.Rows;
 import java.util.List;
 
-/** The values by which rolled-back devices and mirrors are recognized. */
+/** Encodes and decodes the values that detect rolled-back devices and mirrors. */
 final class RollbackCodec {
     private RollbackCodec() {}
 

@@ -35,12 +35,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows of the tables. Throws {@link IllegalArgumentException} for what is no row. */
+/** Encodes and decodes table rows. An invalid row causes an {@link IllegalArgumentException}. */
 public final class RowCodec {
 
     private RowCodec() {}
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.VolumeRow encode(VolumeRow row) {
         Rows.VolumeRow.Builder p =
                 Rows.VolumeRow.newBuilder()
@@ -60,7 +60,7 @@ public final class RowCodec {
         return p.build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static VolumeRow decode(Rows.VolumeRow p) {
         return new VolumeRow(
                 new VolumeId(p.getId()),
@@ -114,7 +114,7 @@ public final class RowCodec {
                 new VolumeId(p.getVolume()), new SnapshotId(p.getSnapshot()), p.getGeneration());
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.ExtentRow encode(ExtentRow row) {
         Rows.ExtentRow.Builder p =
                 Rows.ExtentRow.newBuilder()
@@ -150,7 +150,7 @@ public final class RowCodec {
         return starts.stream().map(p -> new EpochStart(p.getEpoch(), p.getFirstSeq())).toList();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static ExtentRow decode(Rows.ExtentRow p) {
         return new ExtentRow(
                 new ExtentId(p.getId()),
@@ -193,7 +193,7 @@ public final class RowCodec {
                 p.getAtMillis());
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.SnapshotRow encode(SnapshotRow row) {
         Rows.SnapshotRow.Builder p =
                 Rows.SnapshotRow.newBuilder()
@@ -210,7 +210,7 @@ public final class RowCodec {
         return p.setSchedule(row.schedule()).build();
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.ScheduleRow encode(ScheduleRow row) {
         return Rows.ScheduleRow.newBuilder()
                 .setId(row.id())
@@ -223,7 +223,7 @@ public final class RowCodec {
                 .build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static ScheduleRow decode(Rows.ScheduleRow p) {
         return new ScheduleRow(
                 p.getId(),
@@ -271,7 +271,7 @@ public final class RowCodec {
         };
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static SnapshotRow decode(Rows.SnapshotRow p) {
         return new SnapshotRow(
                 new SnapshotId(p.getId()),
@@ -304,7 +304,7 @@ public final class RowCodec {
                 .toList();
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.LocationRow encode(LocationRow row) {
         return Rows.LocationRow.newBuilder()
                 .setMirror(row.mirror().value())
@@ -314,7 +314,7 @@ public final class RowCodec {
                 .build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static LocationRow decode(Rows.LocationRow p) {
         return new LocationRow(
                 new MirrorId(p.getMirror()),
@@ -323,7 +323,7 @@ public final class RowCodec {
                 IdCodec.device(p.getDevice()));
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.ServerRow encode(ServerRow row) {
         return Rows.ServerRow.newBuilder()
                 .setId(row.id().name())
@@ -341,7 +341,7 @@ public final class RowCodec {
                 .build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static ServerRow decode(Rows.ServerRow p) {
         return new ServerRow(
                 new ServerId(p.getId()),
@@ -359,7 +359,7 @@ public final class RowCodec {
                 p.getDraining());
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.DeviceRow encode(DeviceRow row) {
         Rows.DeviceRow.Builder p =
                 Rows.DeviceRow.newBuilder()
@@ -374,7 +374,7 @@ public final class RowCodec {
         return p.build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static DeviceRow decode(Rows.DeviceRow p) {
         return new DeviceRow(
                 IdCodec.device(p.getId()),
@@ -401,17 +401,17 @@ public final class RowCodec {
         };
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.UsageRow encode(Usage row) {
         return Rows.UsageRow.newBuilder().setMirrors(row.mirrors()).setBytes(row.bytes()).build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static Usage decode(Rows.UsageRow p) {
         return new Usage(p.getMirrors(), p.getBytes());
     }
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.ClusterRow encode(ClusterRow row) {
         Rows.ClusterRow.Builder p =
                 Rows.ClusterRow.newBuilder()
@@ -429,7 +429,7 @@ public final class RowCodec {
         return p.build();
     }
 
-    /** From protobuf. */
+    /** Converts from protobuf. */
     public static ClusterRow decode(Rows.ClusterRow p) {
         return new ClusterRow(
                 p.hasId() ? Optional.of(IdCodec.cluster(p.getId())) : Optional.empty(),

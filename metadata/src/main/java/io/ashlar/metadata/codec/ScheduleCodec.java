@@ -9,7 +9,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.proto.Events;
 import io.ashlar.metadata.proto.Requests;
 
-/** What commands and events say of schedules. */
+/** Encodes and decodes the commands and events of snapshot schedules. */
 final class ScheduleCodec {
 
     private ScheduleCodec() {}

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What commands, events and answers say of snapshots. */
+/** Encodes and decodes the commands, events and answers of snapshots. */
 final class SnapshotCodec {
 
     private SnapshotCodec() {}

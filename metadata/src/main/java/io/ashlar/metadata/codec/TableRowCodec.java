@@ -4,12 +4,12 @@ import io.ashlar.common.id.VolumeId;
 import io.ashlar.metadata.model.TableRow;
 import io.ashlar.metadata.proto.Rows;
 
-/** Rows of any table. */
+/** Encodes and decodes the rows of a copy of the tables. */
 public final class TableRowCodec {
 
     private TableRowCodec() {}
 
-    /** To protobuf. */
+    /** Converts to protobuf. */
     public static Rows.TableRow encode(TableRow row) {
         Rows.TableRow.Builder p = Rows.TableRow.newBuilder();
         switch (row) {
@@ -31,9 +31,9 @@ public final class TableRowCodec {
     }
 
     /**
-     * From protobuf.
+     * Converts from protobuf.
      *
-     * @throws IllegalArgumentException if a value is out of its bounds
+     * @throws IllegalArgumentException if a value is out of range
      * @throws io.ashlar.common.error.StorageException {@code WRONG_VERSION} for a row of a table
      *     that only a later version has
      */

@@ -1,7 +1,7 @@
 /**
- * Between the records of this module and their protobuf form, which is what the log, the tables and
- * the network hold. Bytes that old versions wrote decode for ever; a kind that only a later version
- * knows is refused, never skipped.
+ * Converts between this module's records and their protobuf form, which the log, the tables and the
+ * network use. Bytes that any earlier version wrote stay readable. A kind of message that only a
+ * later version knows is refused, never skipped.
  */
 @NullMarked
 package io.ashlar.metadata.codec;

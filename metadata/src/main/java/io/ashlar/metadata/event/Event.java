@@ -35,37 +35,45 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * A fact that follows from one command. One log entry holds one event, or several that apply in
- * turn. Where a precondition no longer holds, the event changes nothing and the command is planned
- * again. Where counters must stand as expected, {@link Stamped#renumbered} may see to it.
+ * A change to the mapping tables, planned from one command and replicated through the Raft log. A
+ * log entry holds one event, or several that are applied in order.
+ *
+ * <p>Each event carries preconditions. If one no longer holds, the event changes nothing and the
+ * command is planned again. {@link Stamped#renumbered} satisfies the precondition on the id
+ * counters by assigning new ids.
  */
 public sealed interface Event {
 
-    /** The highest {@link #level()} of the kinds below, and of {@link Stamped}. */
+    /**
+     * The highest feature level that this version can apply, for events and for {@link Stamped}.
+     */
     int LEVEL = 7;
 
     /**
-     * With which level of the log this kind came. A peer that meets a kind of a later level than
-     * its own halts, so none is written before all peers of the group have said that they know it.
-     * Kinds that can only follow on such a one need no level of their own.
+     * Returns the feature level that introduced this kind of event. A metadata peer halts on an
+     * event above its own level, so the leader writes none until all peers have reported support. A
+     * kind that can only follow such an event needs no level of its own.
      */
     default int level() {
         return 1;
     }
 
-    /** How the counters stood from which it has the ids of what it makes, if it makes anything. */
+    /**
+     * Returns the id counters from which this event's new ids were allocated, if it allocates any.
+     */
     default Optional<Counters> numberedFrom() {
         return Optional.empty();
     }
 
-    /** The cluster has its id. Precondition: it had none. */
+    /** The cluster got its id. Precondition: it had none. */
     record ClusterFormed(ClusterId cluster) implements Event {}
 
     /**
-     * A process of a server announced itself; its session begins.
+     * A server process registered, and its session started.
      *
-     * @param previousNonce the server's row must have this nonce, or not exist where empty
-     * @param server the new row; the identity must be that of the row before
+     * @param previousNonce the nonce that the server's row must have; empty if the row must not
+     *     exist
+     * @param server the new row, whose identity must match that of the previous row
      * @param devices all devices of the server, in their new state
      */
     record ServerRegistered(OptionalLong previousNonce, ServerRow server, List<DeviceRow> devices)
@@ -77,22 +85,27 @@ public sealed interface Event {
         }
     }
 
-    /** A device failed or is well again. Precondition: it is that server's. */
+    /** A device failed, or is online again. Precondition: it belongs to that server. */
     record DeviceReported(ServerId server, DeviceId device, DeviceState state) implements Event {}
 
-    /** A session ended. Touches the server's row only (H3). Precondition: alive with that nonce. */
+    /**
+     * A server's session expired. Only the server's row changes (H3). Precondition: the server is
+     * alive with that nonce.
+     */
     record ServerExpired(ServerId server, long nonce) implements Event {}
 
-    /** An expired process was heard again. Precondition: expired with that nonce. */
+    /**
+     * An expired process sent heartbeats again. Precondition: the server is expired with that
+     * nonce.
+     */
     record ServerReturned(ServerId server, long nonce) implements Event {}
 
     /**
-     * A volume was made.
+     * A volume was created.
      *
-     * @param request the caller's, must be new
-     * @param expected the counters must stand so; the rows carry the ids that follow from it
-     * @param volume its name must be free; the origin of a clone must be there, taken and not
-     *     deleted
+     * @param request the caller's idempotency key, which must be unused
+     * @param expected the required value of the id counters, from which the new ids were allocated
+     * @param volume its name must be free; a clone's parent snapshot must be taken and not deleted
      */
     record VolumeCreated(
             UUID request,
@@ -123,11 +136,11 @@ public sealed interface Event {
     }
 
     /**
-     * A volume grew: its last extent, and as many behind it as are new. In-sync sets stay as they
-     * are, for the new bytes of every mirror are zeros.
+     * A volume grew: its last extent was enlarged, and new extents may have been appended. In-sync
+     * sets do not change, because the new bytes are zeros on every mirror.
      *
-     * @param expectedBytes its size must be this
-     * @param expected the counters must stand so; the new extents' ids follow from it
+     * @param expectedBytes the size that the volume must have
+     * @param expected the required value of the id counters, from which the new ids were allocated
      */
     record VolumeGrown(
             VolumeId volume,
@@ -151,9 +164,9 @@ public sealed interface Event {
     }
 
     /**
-     * Other nodes than before may use a volume: its coordinator is to begin another epoch.
+     * The nodes that may use a volume changed. Its coordinator must start a new epoch.
      *
-     * @param next the row's list must have changed once less often
+     * @param next the new list; its change count must be one more than that of the stored list
      */
     record VolumePublished(VolumeId volume, Publications next) implements Event {
 
@@ -164,10 +177,10 @@ public sealed interface Event {
     }
 
     /**
-     * A volume is to be kept otherwise: its coordinator is to begin another epoch, unless only the
-     * volume's key was wrapped anew.
+     * A volume's policy changed. Its coordinator must start a new epoch, unless only the wrapping
+     * of the key changed.
      *
-     * @param expected its policy must be this
+     * @param expected the policy that the volume must have
      */
     record VolumeConfigured(VolumeId volume, VolumePolicy expected, VolumePolicy next)
             implements Event {
@@ -179,19 +192,19 @@ public sealed interface Event {
     }
 
     /**
-     * A volume ended.
+     * A volume was deleted.
      *
-     * @param expected its lease must stand so: a grant in between is seen
-     * @param snapshots whether it may have snapshots, which end with it
+     * @param expected the lease that the volume must have, so that a concurrent grant is detected
+     * @param snapshots whether it may have snapshots, which are deleted with it
      */
     record VolumeDeleted(VolumeId volume, Lease expected, boolean snapshots) implements Event {}
 
     /**
-     * Snapshots are to be taken of one or more volumes.
+     * Snapshots of one or more volumes were planned.
      *
-     * @param request the caller's, must be new
-     * @param expected the counters must stand so; the rows carry the ids that follow from it
-     * @param snapshots of living volumes, none taken yet
+     * @param request the caller's idempotency key, which must be unused
+     * @param expected the required value of the id counters, from which the new ids were allocated
+     * @param snapshots the new rows, none taken yet; their volumes must not be deleted
      */
     record SnapshotsPlanned(UUID request, Counters expected, List<SnapshotRow> snapshots)
             implements Event {
@@ -213,13 +226,13 @@ public sealed interface Event {
     }
 
     /**
-     * Every mirror that has to has a snapshot on stable storage. Precondition: it is planned; one
-     * of a group was cut while its coordinator held the volume's changes back, and is taken with
-     * the group's last.
+     * A snapshot is durable on every required mirror. Precondition: it is planned. A snapshot in a
+     * group must also be in the stage HOLDING, and counts as taken only with the last of its group.
      *
-     * @param epoch the volume's lease must have it
+     * @param epoch the epoch that the volume's lease must have
+     * @param cuts the snapshot point in each extent
      * @param sizeBytes the volume's size in that epoch if it has grown since the snapshot was
-     *     planned, else 0
+     *     planned; otherwise 0
      */
     record SnapshotTaken(
             VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts, long sizeBytes)
@@ -230,7 +243,7 @@ public sealed interface Event {
             cuts = List.copyOf(cuts);
         }
 
-        /** For a snapshot that keeps its planned size. */
+        /** Creates the event for a snapshot that keeps its planned size. */
         public SnapshotTaken(
                 VolumeId volume, SnapshotId snapshot, long epoch, List<ExtentCut> cuts) {
             this(volume, snapshot, epoch, cuts, 0);
@@ -243,32 +256,29 @@ public sealed interface Event {
     }
 
     /**
-     * The coordinator of a volume is as far as this with a snapshot of a group.
+     * A snapshot in a group reached a new stage.
      *
-     * @param epoch the volume's lease must have it
-     * @param stage READY, or HOLDING, which the same coordinator must have been ready for
+     * @param epoch the epoch that the volume's lease must have
+     * @param stage READY, or HOLDING if the snapshot became READY in the same epoch
      */
     record SnapshotAdvanced(
             VolumeId volume, SnapshotId snapshot, long epoch, SnapshotGroup.Stage stage)
             implements Event {}
 
-    /**
-     * A snapshot that was not taken ended, and with it the others of its group. Precondition: it is
-     * planned.
-     */
+    /** A snapshot was abandoned, with the others in its group. Precondition: it is planned. */
     record SnapshotGivenUp(VolumeId volume, SnapshotId snapshot, String reason) implements Event {}
 
     /**
-     * A snapshot ended, taken or not, and with one that was not taken the others of its group.
-     * Precondition: it is there.
+     * A snapshot was deleted. If it was not taken yet, so were the others in its group.
+     * Precondition: it exists.
      */
     record SnapshotDeleted(VolumeId volume, SnapshotId snapshot) implements Event {}
 
     /**
-     * Snapshots are to be taken again and again, or otherwise than before.
+     * A snapshot schedule was created or changed.
      *
-     * @param expected for a new schedule the counters must stand so; its id follows from it
-     * @param schedule of living volumes
+     * @param expected for a new schedule, the required value of the id counters
+     * @param schedule the new row; its volumes must not be deleted
      */
     record ScheduleSet(Counters expected, ScheduleRow schedule) implements Event {
 
@@ -284,17 +294,17 @@ public sealed interface Event {
     }
 
     /**
-     * A schedule ended. Precondition: it is there.
+     * A snapshot schedule was removed. Precondition: it exists.
      *
-     * @param snapshots whether those that it made end with it
+     * @param snapshots whether the snapshots that it created are deleted too
      */
     record ScheduleRemoved(long schedule, boolean snapshots) implements Event {}
 
     /**
-     * Snapshots that a schedule asked for are to be taken.
+     * A schedule's snapshots were planned.
      *
-     * @param moment of its rhythm, for which it has none yet
-     * @param expected the counters must stand so; the rows carry the ids that follow from it
+     * @param moment the due time, which the schedule must not have handled yet
+     * @param expected the required value of the id counters, from which the new ids were allocated
      */
     record ScheduleFired(long schedule, long moment, Counters expected, List<SnapshotRow> snapshots)
             implements Event {
@@ -310,21 +320,23 @@ public sealed interface Event {
         }
     }
 
-    /** A schedule could not have snapshots taken for a moment; the next one comes. */
+    /** A schedule's snapshots could not be planned. It tries again at its next due time. */
     record ScheduleFailed(long schedule, long moment, String reason) implements Event {}
 
     /**
-     * A snapshot that a schedule made ended. Precondition: it is there.
+     * A snapshot that a schedule created was deleted. Precondition: it exists.
      *
-     * @param device that was about to be full; empty if it was one too many
+     * @param device the nearly full device that caused the deletion; empty if the schedule had too
+     *     many snapshots
      */
     record SnapshotExpired(VolumeId volume, SnapshotId snapshot, String device) implements Event {}
 
     /**
-     * A job was created, or has other settings; an existing one keeps its state.
+     * A job was created or changed. An existing job keeps its state.
      *
-     * @param expected for a new job the counters must stand so; its id follows from them
-     * @param job of living volumes, none of which has another job for that store
+     * @param expected for a new job, the required value of the id counters
+     * @param job the new row; its volumes must not be deleted, or have another job for the same
+     *     store
      */
     record JobSet(Counters expected, JobRow job) implements Event {
         @Override
@@ -338,16 +350,16 @@ public sealed interface Event {
         }
     }
 
-    /** A job ended, with its snapshots. Precondition: it is there. */
+    /** A job was removed, with its snapshots. Precondition: it exists. */
     record JobRemoved(long job) implements Event {}
 
     /** A job's next run is due at once. Precondition: it has that epoch. */
     record JobRequested(long job, long epoch) implements Event {}
 
     /**
-     * A runner has a job in the epoch after {@code epoch}. Precondition: both are idle.
+     * A job was assigned to a runner in the epoch after {@code epoch}. Precondition: both are idle.
      *
-     * @param expected the counters must stand so; the rows carry the ids that follow from it
+     * @param expected the required value of the id counters, from which the new ids were allocated
      * @param snapshots one for each of the job's volumes
      */
     record JobStarted(
@@ -370,18 +382,21 @@ public sealed interface Event {
     }
 
     /**
-     * The attempt after {@code epoch} failed: no snapshots could be planned. Precondition: idle in
-     * that epoch.
+     * The attempt after {@code epoch} failed, because no snapshots could be planned. Precondition:
+     * the job is idle in that epoch.
      */
     record JobNotStarted(long job, long epoch, long atMillis, String reason) implements Event {}
 
-    /** A run ended, and its snapshots did. Precondition: the job is running in that epoch. */
+    /**
+     * A run ended, and its snapshots were deleted. Precondition: the job is running in that epoch.
+     */
     record JobEnded(long job, long epoch, boolean complete, String failure) implements Event {}
 
     /**
-     * A backup is stored. Precondition: the volume is there.
+     * A backup was stored. Precondition: the volume exists.
      *
-     * @param job 0, or it must be running in {@code epoch}; its snapshot of the volume ends
+     * @param job 0 for a manual backup. Otherwise the job must be running in {@code epoch}, and its
+     *     snapshot of the volume is deleted
      */
     record BackupRecorded(BackupRow backup, long job, long epoch) implements Event {
         @Override
@@ -401,31 +416,32 @@ public sealed interface Event {
     /**
      * A runner's session ended. Precondition: it had one.
      *
-     * @param failure of the run that it had, if any
+     * @param failure the error message for its run, if it had one
      */
     record RunnerRemoved(long runner, String failure) implements Event {}
 
     /**
-     * A clone inherits nothing any more. Precondition: it did.
+     * A clone has copied its parent's data, and no longer refers to the parent. Precondition: it
+     * has a parent.
      *
-     * @param epoch the volume's lease must have it
+     * @param epoch the epoch that the volume's lease must have
      */
     record OriginLeft(VolumeId volume, long epoch) implements Event {}
 
     /**
-     * A volume was granted to a coordinator in the epoch after {@code previousEpoch}.
+     * A volume's lease was granted in the epoch after {@code previousEpoch}.
      *
-     * @param previousEpoch the lease's epoch must be this: no epoch is ever granted twice
+     * @param previousEpoch the epoch that the lease must have, so that no epoch is granted twice
      * @param holder must be the registered process of its server
-     * @param basis must still hold
+     * @param basis the reason why the lease was available, which must still hold
      */
     record LeaseGranted(VolumeId volume, long previousEpoch, Holder holder, LeaseBasis basis)
             implements Event {}
 
-    /** A lease was given back. Precondition: that holder has it in that epoch. */
+    /** A lease was released. Precondition: that process holds it in that epoch. */
     record LeaseReleased(VolumeId volume, Holder holder, long epoch) implements Event {}
 
-    /** In-sync sets changed; each change is compared and applied, or not, by itself. */
+    /** In-sync sets changed. Each change is checked and applied independently. */
     record MembersChanged(List<MemberEvent> changes) implements Event {
 
         /** Copies the list. */
@@ -435,9 +451,9 @@ public sealed interface Event {
     }
 
     /**
-     * Extents are flushed further. In the log this is a {@link MembersChanged} without changes, so
-     * a peer of an earlier version applies nothing. That is safe: no precondition reads a flushed
-     * position, and a lower one only detects fewer rollbacks.
+     * The flushed positions of extents advanced. The log encodes this as a {@link MembersChanged}
+     * without changes, so a metadata peer of an earlier version ignores it. That is safe: no
+     * precondition reads a flushed position, and a lower one only detects fewer rollbacks.
      */
     record FlushesRecorded(List<ExtentFlush> flushes) implements Event {
         /** Copies the list. */
@@ -447,9 +463,9 @@ public sealed interface Event {
     }
 
     /**
-     * In-sync mirrors on a device were put back to an older state. Each counts only if its set has
-     * the version that it names. The lease of its volume is then free and one epoch on, so that no
-     * takeover that began earlier can activate it.
+     * In-sync mirrors on a device were rolled back to an older state. Each is marked only if its
+     * in-sync set still has the given version. Its volume's lease is freed and its epoch
+     * incremented, so that a takeover already in progress cannot activate the mirror.
      */
     record MirrorsRolledBack(DeviceId device, List<InSyncMirror> mirrors) implements Event {
         /** Copies the list. */
@@ -464,14 +480,14 @@ public sealed interface Event {
     }
 
     /**
-     * An extent's mirrors changed: one is new, some are to go, some are gone. Never touches the
-     * in-sync set or its version.
+     * An extent's mirrors changed: one was added, or some started retiring or were removed. The
+     * in-sync set and its version never change here.
      *
-     * @param planVersion the row's must be this; one more afterwards
-     * @param mirrors all of them from now on; every in-sync one is among them
-     * @param retiring those of them that are to be dropped once enough others are in sync
-     * @param expected the counters must stand so, if a mirror is new; its id follows from them
-     * @param added the new mirrors' locations
+     * @param planVersion the plan version that the row must have; it is then incremented
+     * @param mirrors the new list of mirrors, which must contain all in-sync mirrors
+     * @param retiring the mirrors to remove once enough others are in sync
+     * @param expected if a mirror is added, the required value of the id counters
+     * @param added the locations of the new mirrors
      */
     record MirrorsPlanned(
             ExtentId extent,
@@ -496,23 +512,22 @@ public sealed interface Event {
     }
 
     /**
-     * An operator let an extent go on with other mirrors than those in sync (P6, protocol.md,
-     * "Overrides"). The lease is free and one epoch on, so that nothing of the holder before is
-     * applied any more.
+     * An operator replaced an extent's in-sync set (P6, protocol.md, "Overrides"). The lease is
+     * freed and its epoch incremented, which fences the previous lease holder.
      *
-     * @param expected the volume's lease must stand so; the record's epoch is the next
-     * @param made its set version must stand so, those kept be mirrors of the extent, and none of
-     *     the abandoned be within reach
+     * @param expected the lease that the volume must have; the record has the next epoch
+     * @param made the override. The in-sync set must still have its version, the kept mirrors must
+     *     belong to the extent, and no abandoned mirror may be reachable
      */
     record Overridden(VolumeId volume, ExtentId extent, Lease expected, OverrideRecord made)
             implements Event {}
 
-    /** A server's mirrors are to move elsewhere, or may stay. Precondition: it is registered. */
+    /** A server started or stopped draining. Precondition: it is registered. */
     record ServerDraining(ServerId server, boolean draining) implements Event {}
 
     /**
-     * A server will not return. Its leases are free, its name too. Precondition: expired with that
-     * nonce, and no mirror is placed on its devices.
+     * A server was removed, which frees its leases and its name. Precondition: it is expired with
+     * that nonce, and its devices have no mirrors.
      */
     record ServerRemoved(ServerId server, long nonce) implements Event {
 
@@ -523,7 +538,8 @@ public sealed interface Event {
     }
 
     /**
-     * A device was replaced. Precondition: failed, that server's, and no mirror is placed there.
+     * A device was removed. Precondition: it has failed, belongs to that server, and has no
+     * mirrors.
      */
     record DeviceRemoved(ServerId server, DeviceId device) implements Event {
 

@@ -1,6 +1,6 @@
 package io.ashlar.metadata.event;
 
-/** Why a lease could be granted; compared again when the grant is applied. */
+/** The reason why a lease was available. It is checked again when the grant is applied. */
 public enum LeaseBasis {
     /** Never granted, or released. */
     FREE,
@@ -8,6 +8,6 @@ public enum LeaseBasis {
     EXPIRED,
     /** The holder's server has registered a later process. */
     REPLACED,
-    /** An operator said so: nothing is compared but the epoch. */
+    /** The caller forced the grant. The state of the previous lease holder is not checked. */
     FORCED
 }

@@ -5,27 +5,27 @@ import io.ashlar.common.id.MirrorId;
 import java.util.List;
 
 /**
- * A change of one extent's in-sync set (protocol.md, "Coordinator to metadata group"). Its
- * preconditions are the lease epoch of the volume and the version of the set: both must stand as
- * named, else the event changes nothing. They stop a deposed coordinator's delayed proposal (H2).
+ * A change of one extent's in-sync set (protocol.md, "Coordinator to metadata group"). It is
+ * applied only if the volume's lease epoch and the set's version match. That rejects a delayed
+ * proposal from a replaced coordinator (H2).
  */
 public sealed interface MemberEvent {
 
-    /** Which extent. */
+    /** The extent to change. */
     ExtentId extent();
 
     /** The epoch that the volume's lease must have. */
     long epoch();
 
-    /** The version that the set must have; one more after a change of the set. */
+    /** The version that the in-sync set must have. A change of the set increments it. */
     long setVersion();
 
     /**
-     * A takeover kept a part of the set.
+     * A takeover activated a new epoch with a subset of the in-sync set.
      *
-     * @param keep not empty, a subset of the set, no mirror twice
-     * @param firstSeq the first seq of the epoch
-     * @param lossy whether unflushed writes may be gone (P5)
+     * @param keep a non-empty subset of the in-sync set, without duplicates
+     * @param firstSeq the first sequence number of the epoch
+     * @param lossy whether unflushed writes may have been lost (P5)
      */
     record Activated(
             ExtentId extent,
@@ -42,15 +42,18 @@ public sealed interface MemberEvent {
         }
     }
 
-    /** A mirror missed a write. Never the last of the set. */
+    /** A mirror missed a write and left the in-sync set. The last member is never removed. */
     record MemberRemoved(ExtentId extent, long epoch, long setVersion, MirrorId mirror)
             implements MemberEvent {}
 
-    /** A mirror has caught up. Only one of the extent's mirrors. */
+    /** A resynced mirror joined the in-sync set. It must belong to the extent. */
     record MemberAdded(ExtentId extent, long epoch, long setVersion, MirrorId mirror)
             implements MemberEvent {}
 
-    /** Clients know of so many lossy activations; never fewer than before, never more than were. */
+    /**
+     * Clients were told about this number of lossy activations. It must exceed the previous value,
+     * and must not exceed the actual number.
+     */
     record LossTold(ExtentId extent, long epoch, long setVersion, long losses)
             implements MemberEvent {}
 }

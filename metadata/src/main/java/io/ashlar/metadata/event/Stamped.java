@@ -1,42 +1,43 @@
 package io.ashlar.metadata.event;
 
 /**
- * An event as the log has it.
+ * An event with the additional fields that the log stores.
  *
- * @param atMillis when it was proposed, by the clock of who led then, in ms since 1970: applying it
- *     reads no clock. 0 while the group has peers that do not know of it
- * @param renumbered whether what it makes gets the ids that are next when it is applied; else the
- *     counters must stand as they did when it was planned
+ * @param atMillis the leader's clock when it proposed the event, in ms since 1970, so that applying
+ *     it reads no clock; 0 until all metadata peers support timestamps
+ * @param renumbered whether new objects get the ids that are next when the event is applied;
+ *     otherwise the id counters must be unchanged since planning
  */
 public record Stamped(Event event, long atMillis, boolean renumbered) {
 
-    /** The level of the log with which the time came. */
+    /** The feature level that introduced timestamps. */
     public static final int TIMED = 3;
 
-    /** The level of the log with which events came that are renumbered. */
+    /** The feature level that introduced renumbered events. */
     public static final int RENUMBERED = 5;
 
-    /** The level of the log with which entries of several events came. */
+    /** The feature level that introduced log entries with several events. */
     public static final int BATCHED = 6;
 
-    /** With which level of the log it came. */
+    /** Returns the feature level that a metadata peer needs to apply this event. */
     public int level() {
         return Math.max(event.level(), renumbered ? RENUMBERED : atMillis > 0 ? TIMED : 0);
     }
 
     /**
-     * An event as a leader writes it. An earlier version knows some kinds, but not all that they
-     * say by now: it would apply them in part. At one that is renumbered it halts.
+     * Stamps an event for the log. An event above level 1 that allocates ids is marked as
+     * renumbered even without concurrency. An earlier version may know its kind but not all its
+     * fields, and must halt instead of applying it partially.
      *
-     * @param late whether others that make something are under way
-     * @param known whether all peers know of events that are renumbered
+     * @param late whether other events that allocate ids are in flight
+     * @param known whether all metadata peers support renumbered events
      */
     public static Stamped proposed(Event event, long atMillis, boolean late, boolean known) {
         boolean says = event.level() > 1 && event.numberedFrom().isPresent();
         return new Stamped(event, atMillis, known && (late || says));
     }
 
-    /** An event whose ids stand. */
+    /** Creates an event that is not renumbered. */
     public Stamped(Event event, long atMillis) {
         this(event, atMillis, false);
     }

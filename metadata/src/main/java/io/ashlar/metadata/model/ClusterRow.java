@@ -5,13 +5,14 @@ import io.ashlar.common.id.KnownIds;
 import java.util.Optional;
 
 /**
- * The one row of the table cluster.
+ * The single row of the cluster table.
  *
- * @param id empty until the group's first leader has formed the cluster
- * @param next the identifiers to give out next
- * @param settings an operator's
- * @param snapshotsEnded how many snapshots have been deleted: devices give up theirs when it grows
- * @param spared never given out by this group
+ * @param id empty until the first leader has formed the cluster
+ * @param next the next ids to allocate
+ * @param settings the cluster-wide settings
+ * @param snapshotsEnded the number of snapshots removed so far; an increase makes servers check
+ *     which snapshots to delete
+ * @param spared id ranges that this metadata group never allocates
  */
 public record ClusterRow(
         Optional<ClusterId> id,
@@ -20,42 +21,42 @@ public record ClusterRow(
         long snapshotsEnded,
         SparedIds spared) {
 
-    /** Before the cluster is formed. */
+    /** The row before the cluster is formed. */
     public static final ClusterRow UNFORMED =
             new ClusterRow(
                     Optional.empty(), Counters.FIRST, ClusterSettings.DEFAULT, 0, SparedIds.NONE);
 
-    /** With an id. */
+    /** Returns a copy with this cluster id. */
     public ClusterRow withId(ClusterId cluster) {
         return new ClusterRow(Optional.of(cluster), next, settings, snapshotsEnded, spared);
     }
 
-    /** With other counters. */
+    /** Returns a copy with these id counters. */
     public ClusterRow withNext(Counters counters) {
         return new ClusterRow(id, counters, settings, snapshotsEnded, spared);
     }
 
-    /** With other settings. */
+    /** Returns a copy with these settings. */
     public ClusterRow withSettings(ClusterSettings changed) {
         return new ClusterRow(id, next, changed, snapshotsEnded, spared);
     }
 
-    /** After so many more snapshots were deleted. */
+    /** Returns a copy that counts {@code more} additional removed snapshots. */
     public ClusterRow withSnapshotsEnded(int more) {
         return new ClusterRow(id, next, settings, snapshotsEnded + more, spared);
     }
 
-    /** Going on with these counters, without ever giving out what is between. */
+    /** Returns a copy whose counters jump to {@code beyond}, and that records the skipped ids. */
     public ClusterRow sparing(Counters beyond) {
         return new ClusterRow(id, beyond, settings, snapshotsEnded, spared.and(next, beyond));
     }
 
-    /** The mirrors that were ever placed. */
+    /** Returns the mirror ids that these tables have allocated. */
     public KnownIds knownMirrors() {
         return new KnownIds(next.nextMirror(), spared.mirrors());
     }
 
-    /** The snapshots that were ever made. */
+    /** Returns the snapshot ids that these tables have allocated. */
     public KnownIds knownSnapshots() {
         return new KnownIds(next.nextVolume(), spared.volumes());
     }

@@ -3,19 +3,19 @@ package io.ashlar.metadata.model;
 import java.time.Duration;
 
 /**
- * What an operator can set for the whole cluster.
+ * The cluster-wide settings that an operator can change.
  *
- * @param copyBytesPerSecond how much all servers together may copy to mirrors that are not in sync;
- *     0 for no limit but each server's own
- * @param repairAfter how long a server or device may be gone before its mirrors are made anew
+ * @param copyBytesPerSecond the limit on resync traffic of all servers together; 0 leaves only each
+ *     server's own limit
+ * @param repairAfter how long a server or device may be down before its mirrors are rebuilt
  *     elsewhere
  */
 public record ClusterSettings(long copyBytesPerSecond, Duration repairAfter) {
 
-    /** What a cluster begins with. */
+    /** The settings of a new cluster. */
     public static final ClusterSettings DEFAULT = new ClusterSettings(0, Duration.ofMinutes(10));
 
-    /** Below this a resync would not end. */
+    /** The lowest copy budget, in bytes per second. A slower resync would not finish. */
     public static final long LEAST_COPY_RATE = 1 << 20;
 
     /** Checks the bounds. */

@@ -1,29 +1,31 @@
 package io.ashlar.metadata.model;
 
 /**
- * The next identifiers to give out. They only grow: an identifier is never used twice, so what a
- * device holds of a deleted volume can never be taken for a part of another.
+ * The next ids to allocate. The counters only increase, so an id is never reused, and leftover data
+ * of a deleted volume is never mistaken for part of another volume.
  *
- * @param nextVolume at least 1; snapshots have theirs from it, too
+ * @param nextVolume at least 1; also supplies the ids of snapshots, schedules and jobs
  * @param nextExtent at least 1
  * @param nextMirror at least 1
  */
 public record Counters(long nextVolume, long nextExtent, long nextMirror) {
 
-    /** Before anything was made. */
+    /** The counters of a new cluster. */
     public static final Counters FIRST = new Counters(1, 1, 1);
 
-    /** Past one more volume with so many extents and mirrors. */
+    /**
+     * Returns the counters after allocating one volume id and these numbers of extents and mirrors.
+     */
     public Counters after(int extents, int mirrors) {
         return new Counters(nextVolume + 1, nextExtent + extents, nextMirror + mirrors);
     }
 
-    /** Past so many more snapshots, which take their ids where volumes do. */
+    /** Returns the counters after allocating snapshot ids, which come from the volume counter. */
     public Counters afterSnapshots(int snapshots) {
         return new Counters(nextVolume + snapshots, nextExtent, nextMirror);
     }
 
-    /** Past so many more mirrors. */
+    /** Returns the counters after allocating mirror ids. */
     public Counters after(int mirrors) {
         return new Counters(nextVolume, nextExtent, nextMirror + mirrors);
     }

@@ -1,9 +1,11 @@
 package io.ashlar.metadata.model;
 
-/** What a device can be used for. */
+/** Whether a device is usable. */
 public enum DeviceState {
-    /** Holds mirrors and takes new ones. */
+    /** The device serves its mirrors and accepts new ones. */
     ONLINE,
-    /** Returned errors: its mirrors are served from elsewhere and none is placed on it. */
+    /**
+     * The device returned errors or is missing. Its mirrors are not used, and it gets no new ones.
+     */
     FAILED
 }

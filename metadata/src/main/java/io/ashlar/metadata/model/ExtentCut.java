@@ -3,9 +3,10 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.ExtentId;
 
 /**
- * Where a snapshot lies in an extent's history: it has all changes before it.
+ * A snapshot point: the position of a snapshot in an extent's history. The snapshot contains all
+ * changes before this position.
  *
- * @param epoch under which it was taken
- * @param seq that it took, as a change does
+ * @param epoch the epoch in which the snapshot was taken
+ * @param seq the sequence number assigned to the snapshot; it uses one, as a write does
  */
 public record ExtentCut(ExtentId extent, long epoch, long seq) {}

@@ -5,10 +5,10 @@ import io.ashlar.common.id.ExtentId;
 /**
  * A coordinator's report that a flush of an extent has completed on all in-sync mirrors.
  *
- * @param leaseEpoch under which it completed; a later override voids the report
+ * @param leaseEpoch the epoch in which it completed; a later override invalidates the report
  */
 public record ExtentFlush(ExtentId extent, long leaseEpoch, FlushedPosition position) {
 
-    /** The metadata group refuses a report with more. */
+    /** The maximum number of flushes in one command. */
     public static final int MAX_PER_REPORT = 1000;
 }

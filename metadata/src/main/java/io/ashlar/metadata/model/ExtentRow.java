@@ -8,26 +8,27 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A row of the table mirrors ("Vol. 0 -> Vol. 1, Vol. 2").
+ * A row of the mirrors table, which maps an extent to its mirrors.
  *
  * @param id the key
- * @param volume the volume that the extent is a slice of
- * @param index its place in the volume, from 0
- * @param mirrors logical ids of all its mirrors, in placement order
- * @param inSync those that hold every acknowledged write; never empty, a subset of mirrors
+ * @param volume the volume that the extent belongs to
+ * @param index the extent's position in the volume, from 0
+ * @param mirrors the logical ids of all its mirrors, in placement order
+ * @param inSync the mirrors that have every acknowledged write; a non-empty subset of {@code
+ *     mirrors}
  * @param setVersion counts the changes of {@code inSync}, for compare-and-set
- * @param history strictly increasing in both fields; empty before the first activation, at most
- *     {@link #MOST_EPOCHS}
- * @param lossyActivations how often the extent went on after every in-sync mirror lost its power
- *     (P5), or by an override (P6); a rebuild of the tables counts as one
- * @param lossesTold of how many of those the clients have been told
- * @param retiring mirrors that are to be dropped once enough others are in sync
+ * @param history the first sequence number of each epoch, strictly increasing in both fields; empty
+ *     before the first activation, and at most {@link #MOST_EPOCHS} entries
+ * @param lossyActivations how often the extent was activated after all in-sync mirrors lost power
+ *     (P5), or after an override (P6); a rebuild of the tables counts as one
+ * @param lossesTold how many of those activations were reported to clients
+ * @param retiring mirrors to remove once enough others are in sync
  * @param planVersion counts the changes of {@code mirrors} and {@code retiring}
- * @param overrides what operators decided, the newest {@link #MOST_OVERRIDES}, oldest first
- * @param flushed how far all in-sync mirrors are known to be flushed; it lags by seconds
- * @param rolledBack in-sync mirrors that were put back to an older state: they never serve, and the
- *     next takeover removes them from the set
- * @param losses where the lossy activations began; of use only if {@link #lossesRecorded}
+ * @param overrides the newest {@link #MOST_OVERRIDES} operator overrides, oldest first
+ * @param flushed a position that all in-sync mirrors have flushed; it lags by seconds
+ * @param rolledBack in-sync mirrors that were rolled back to an older state. They serve no
+ *     requests, and the next takeover removes them from the set
+ * @param losses the positions of the lossy activations; valid only if {@link #lossesRecorded}
  */
 public record ExtentRow(
         ExtentId id,
@@ -46,10 +47,13 @@ public record ExtentRow(
         List<MirrorId> rolledBack,
         LossHistory losses) {
 
-    /** Older ones are forgotten: a row has a bound. */
+    /** The maximum number of overrides in a row. Older ones are dropped. */
     public static final int MOST_OVERRIDES = 16;
 
-    /** More epochs are joined: a row has a bound, and so have the messages with its history. */
+    /**
+     * The maximum length of the epoch history. Beyond it entries are merged, which bounds the size
+     * of the row and of messages that carry the history.
+     */
     public static final int MOST_EPOCHS = 128;
 
     /** Copies the lists and checks the invariants. */
@@ -73,7 +77,7 @@ public record ExtentRow(
         }
     }
 
-    /** Without a record of where losses began. */
+    /** Creates a row without a loss history. */
     public ExtentRow(
             ExtentId id,
             VolumeId volume,
@@ -107,7 +111,7 @@ public record ExtentRow(
                 LossHistory.NONE);
     }
 
-    /** Without a recorded flush, and with no mirror rolled back. */
+    /** Creates a row without a flushed position or rolled-back mirrors. */
     public ExtentRow(
             ExtentId id,
             VolumeId volume,
@@ -138,27 +142,27 @@ public record ExtentRow(
                 List.of());
     }
 
-    /** A new extent: every mirror is in sync, for all are zeros and no epoch has begun. */
+    /** Returns the row of a new extent. All mirrors are in sync, because all contain only zeros. */
     public static ExtentRow born(ExtentId id, VolumeId volume, int index, List<MirrorId> mirrors) {
         return new ExtentRow(
                 id, volume, index, mirrors, mirrors, 1, List.of(), 0, 0, List.of(), 0, List.of());
     }
 
-    /** Whether clients may hold writes that were lost, and not know it. */
+    /** Whether writes may have been lost without clients being told yet. */
     public boolean lossUntold() {
         return lossyActivations > lossesTold;
     }
 
     /**
-     * Whether an operator's override waits for its activation, by which writes are lost: no epoch
-     * has begun since.
+     * Whether an override is pending: no epoch has been activated since. That activation counts as
+     * lossy.
      */
     public boolean overridden() {
         return !overrides.isEmpty()
                 && (history.isEmpty() || history.getLast().epoch() < overrides.getLast().epoch());
     }
 
-    /** The same extent with another in-sync set; its version is the next. */
+    /** Returns a copy with this in-sync set and the next set version. */
     public ExtentRow withInSync(List<MirrorId> members) {
         return new ExtentRow(
                 id,
@@ -178,7 +182,7 @@ public record ExtentRow(
                 losses);
     }
 
-    /** The same extent with other mirrors; its plan version is given. */
+    /** Returns a copy with these mirrors, retiring mirrors and plan version. */
     public ExtentRow withPlan(List<MirrorId> all, List<MirrorId> leaving, long version) {
         return new ExtentRow(
                 id,
@@ -198,12 +202,12 @@ public record ExtentRow(
                 losses);
     }
 
-    /** How many in-sync mirrors are to stay. */
+    /** Returns the number of in-sync mirrors that are not retiring. */
     public int staying() {
         return (int) inSync.stream().filter(m -> !retiring.contains(m)).count();
     }
 
-    /** The same extent with another epoch history and count of lossy activations. */
+    /** Returns a copy with this epoch history and count of lossy activations. */
     public ExtentRow withHistory(List<EpochStart> epochs, long lossy) {
         return new ExtentRow(
                 id,
@@ -228,7 +232,7 @@ public record ExtentRow(
         return losses.count() == lossyActivations;
     }
 
-    /** The same extent with another record of where losses began. */
+    /** Returns a copy with this loss history. */
     public ExtentRow withLosses(LossHistory recorded) {
         return new ExtentRow(
                 id,
@@ -248,7 +252,7 @@ public record ExtentRow(
                 recorded);
     }
 
-    /** The same extent, whose clients have been told of so many losses. */
+    /** Returns a copy with this number of losses reported to clients. */
     public ExtentRow withLossesTold(long told) {
         return new ExtentRow(
                 id,
@@ -275,12 +279,12 @@ public record ExtentRow(
                 : inSync.stream().filter(m -> !rolledBack.contains(m)).toList();
     }
 
-    /** The same extent, flushed at least so far. */
+    /** Returns a copy whose flushed position is at least {@code position}. */
     public ExtentRow withFlushed(FlushedPosition position) {
         return with(flushed.max(position), rolledBack);
     }
 
-    /** The same extent with one more in-sync mirror that was rolled back. */
+    /** Returns a copy in which this in-sync mirror is marked as rolled back. */
     public ExtentRow withRolledBack(MirrorId mirror) {
         return with(
                 flushed, Stream.concat(rolledBack.stream(), Stream.of(mirror)).distinct().toList());
@@ -306,8 +310,8 @@ public record ExtentRow(
     }
 
     /**
-     * The same extent as an operator will have it go on; the set's version is the next. The
-     * operator gives up flushed data, so no position is required of the kept mirrors.
+     * Returns a copy with the override applied and the next set version. An override gives up
+     * flushed data, so the flushed position is reset.
      */
     public ExtentRow withOverride(OverrideRecord made) {
         List<OverrideRecord> all = new ArrayList<>(overrides);

@@ -3,10 +3,10 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.ServerId;
 
 /**
- * Who holds a lease: one life of one data-plane process. A restarted process is another holder, so
- * that it can never reuse the epoch of the life before (protocol.md, H13).
+ * A lease holder: one process of a server. A restarted process is a different lease holder, so it
+ * can never reuse the epoch of its predecessor (protocol.md, H13).
  *
- * @param server the server
- * @param nonce drawn at random when the process starts
+ * @param server the server's name
+ * @param nonce a random value chosen when the process starts
  */
 public record Holder(ServerId server, long nonce) {}

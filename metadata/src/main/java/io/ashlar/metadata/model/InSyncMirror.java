@@ -4,9 +4,9 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.VolumeId;
 
 /**
- * A member of an in-sync set, with what its server needs to check that it was not rolled back.
+ * A member of an in-sync set, with the data that its server needs to detect a rollback.
  *
- * @param setVersion of the extent's in-sync set
+ * @param setVersion the version of the extent's in-sync set
  * @param flushed the position that the mirror must have reached
  */
 public record InSyncMirror(

@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A row of the table jobs: periodic work that runners do on snapshots of volumes.
+ * A row of the jobs table. A job is periodic work that runners do on snapshots of volumes.
  *
- * @param id the key; the job's snapshots name it as their schedule
- * @param volumes captured at one instant, in the order in which they were named
+ * @param id the key; the job's snapshots have it as their {@code schedule}
+ * @param volumes the volumes to snapshot at the same instant, in the order in which they were given
  * @param recurrence when runs are due
- * @param task what a run does
- * @param state of the current or the last run
+ * @param task the work of each run
+ * @param state the state of the current or last run
  */
 public record JobRow(
         long id, List<VolumeId> volumes, Recurrence recurrence, BackupTask task, JobState state) {
@@ -31,24 +31,24 @@ public record JobRow(
      * Whether two periods and a minute have passed since the snapshots of the last successful run,
      * or since the job was created.
      *
-     * @param now in ms since 1970
+     * @param now the time in ms since 1970
      */
     public boolean overdue(long now) {
         return now - state.currentAsOf()
                 > 2 * recurrence.millis() + Duration.ofMinutes(1).toMillis();
     }
 
-    /** The same new job with another id. */
+    /** Returns a copy with this id. */
     public JobRow withId(long other) {
         return new JobRow(other, volumes, recurrence, task, state);
     }
 
-    /** The same job in another state. */
+    /** Returns a copy with this state. */
     public JobRow with(JobState next) {
         return new JobRow(id, volumes, recurrence, task, next);
     }
 
-    /** The same job without a deleted volume. */
+    /** Returns a copy without this volume. */
     public JobRow without(VolumeId volume) {
         return new JobRow(
                 id,

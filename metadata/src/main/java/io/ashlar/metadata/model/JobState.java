@@ -1,17 +1,18 @@
 package io.ashlar.metadata.model;
 
 /**
- * The current or last run of a job. Times are in ms since 1970, by the leader's clock.
+ * The state of a job's current or last run. Times are in ms since 1970, on the leader's clock.
  *
  * @param epoch counts attempts; a runner's commands apply only while it is unchanged
- * @param runner id of the runner that has the job now; 0 between runs
- * @param runnerName name of the runner of the current or last run
+ * @param runner the id of the runner that has the job now; 0 between runs
+ * @param runnerName the name of the runner of the current or last run
  * @param requested whether the next run starts without waiting for its due time or a retry delay
  * @param createdMillis when the job was created
  * @param startedMillis when the current or last run started; 0 before the first
  * @param succeededMillis when the last successful run started; 0 before the first
- * @param failures attempts since then that failed; the job is retried while this is above 0
- * @param failure what went wrong in the last run that ended; empty if nothing did
+ * @param failures the number of failed attempts since then; the job is retried while this is above
+ *     0
+ * @param failure the error message of the last finished run; empty if it had no error
  */
 public record JobState(
         long epoch,
@@ -23,7 +24,7 @@ public record JobState(
         long succeededMillis,
         int failures,
         String failure) {
-    /** Of a new job, whose first run starts at once. */
+    /** Returns the state of a new job, whose first run starts at once. */
     public static JobState created(long atMillis) {
         return new JobState(0, 0, "", true, atMillis, 0, 0, 0, "");
     }
@@ -33,7 +34,7 @@ public record JobState(
         return runner != 0;
     }
 
-    /** Whether the run of this epoch has not ended. */
+    /** Whether the run of this epoch is in progress. */
     public boolean runningIn(long runEpoch) {
         return running() && epoch == runEpoch;
     }
@@ -48,7 +49,7 @@ public record JobState(
         return succeededMillis == 0 ? createdMillis : succeededMillis;
     }
 
-    /** With the next run due at once. */
+    /** Returns a copy whose next run is due at once. */
     public JobState request() {
         return new JobState(
                 epoch,
@@ -62,7 +63,10 @@ public record JobState(
                 failure);
     }
 
-    /** In the next epoch. Corrects times that a wrong clock has put into the future. */
+    /**
+     * Returns the state of a run in the next epoch. Corrects timestamps that a wrong clock has put
+     * in the future.
+     */
     public JobState start(long runnerId, String name, long now) {
         return new JobState(
                 epoch + 1,
@@ -77,9 +81,10 @@ public record JobState(
     }
 
     /**
-     * After a run that stored all its backups.
+     * Returns the state after a run that stored all its backups.
      *
-     * @param warning what failed afterwards; empty if nothing did
+     * @param warning the message of an error after that, such as a failed prune; empty if there was
+     *     none
      */
     public JobState succeed(String warning) {
         return new JobState(
@@ -94,7 +99,7 @@ public record JobState(
                 warning);
     }
 
-    /** After a run that has to be repeated. */
+    /** Returns the state after a run that must be retried. */
     public JobState fail(String reason) {
         return new JobState(
                 epoch,
@@ -108,7 +113,7 @@ public record JobState(
                 reason);
     }
 
-    /** The same in a later epoch. */
+    /** Returns a copy with this later epoch. */
     public JobState inEpoch(long later) {
         return new JobState(
                 later,

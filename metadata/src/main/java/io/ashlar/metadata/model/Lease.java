@@ -3,10 +3,10 @@ package io.ashlar.metadata.model;
 import java.util.Optional;
 
 /**
- * The grant of a volume to one coordinator.
+ * The lease that entitles one server process to coordinate a volume.
  *
- * @param epoch number of the newest grant; 0 when there has been none
- * @param holder who has it, empty after a release
+ * @param epoch the number of the latest grant; 0 if the lease was never granted
+ * @param holder the lease holder; empty after a release
  */
 public record Lease(long epoch, Optional<Holder> holder) {
 

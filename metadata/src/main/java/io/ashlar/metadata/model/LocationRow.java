@@ -6,11 +6,11 @@ import io.ashlar.common.id.MirrorId;
 import io.ashlar.common.id.ServerId;
 
 /**
- * A row of the table locations ("Vol. 1 -> (Server x, Device x)").
+ * A row of the locations table, which maps a logical mirror id to a server and device.
  *
- * @param mirror the key: a logical identifier
- * @param extent what it is a copy of
- * @param server physical identifier, first half
- * @param device physical identifier, second half
+ * @param mirror the key
+ * @param extent the extent that the mirror is a copy of
+ * @param server the server that stores the mirror
+ * @param device the device on that server
  */
 public record LocationRow(MirrorId mirror, ExtentId extent, ServerId server, DeviceId device) {}

@@ -1,67 +1,92 @@
 package io.ashlar.metadata.model;
 
-/** What has happened; the fields of a {@link NewsRow} that each has are named here. */
+/** The kind of a cluster event. Each constant lists the {@link NewsRow} fields that it uses. */
 public enum NewsKind {
-    /** volume, count: its bytes. */
+    /** A volume was created. Fields: volume, count (its size in bytes). */
     VOLUME_CREATED,
-    /** volume, count: its bytes from now on. */
+    /** A volume grew. Fields: volume, count (its new size in bytes). */
     VOLUME_GROWN,
-    /** volume. */
+    /** A volume was deleted. Field: volume. */
     VOLUME_DELETED,
-    /** volume, text: its name. */
+    /** A snapshot was deleted. Fields: volume, text (the snapshot's name). */
     SNAPSHOT_DELETED,
-    /** volume, other: its name, text: why it was given up. */
+    /** A planned snapshot was abandoned. Fields: volume, other (its name), text (the reason). */
     SNAPSHOT_FAILED,
-    /** volume, other: its name, text: the device that was about to be full. */
+    /**
+     * A scheduled snapshot was deleted to free space. Fields: volume, other (its name), text (the
+     * nearly full device).
+     */
     SNAPSHOT_GAVE_WAY,
-    /** volume: the schedule's first, text: why it could take no snapshot. */
+    /**
+     * A schedule could not plan its snapshots. Fields: volume (its first volume), text (the
+     * reason).
+     */
     SCHEDULE_FAILED,
-    /** volume, server, other: who coordinated it before. */
+    /** Another server took over a volume. Fields: volume, server, other (the previous server). */
     VOLUME_TAKEN_OVER,
-    /** volume, server, count: of how many extents its mirror left the in-sync set. */
+    /** Mirrors left their in-sync sets. Fields: volume, server, count (the number of extents). */
     MIRROR_LEFT,
-    /** volume, server, count: of how many extents its mirror is in sync again. */
+    /** Mirrors joined their in-sync sets. Fields: volume, server, count (the number of extents). */
     MIRROR_RETURNED,
-    /** volume: all its in-sync mirrors lost what was not flushed. */
+    /**
+     * Writes may have been lost, after a power loss on all in-sync mirrors or an override. Fields:
+     * volume, count (the number of extents).
+     */
     WRITES_LOST,
-    /** volume, server: who went on, text: who decided, and why. */
+    /**
+     * An operator promoted a mirror. Fields: volume, server (of that mirror), text (the operator
+     * and the reason).
+     */
     OVERRIDDEN,
-    /** server. */
+    /** Field: server. */
     SERVER_JOINED,
-    /** server: another process of it. */
+    /** A new process registered before the previous session expired. Field: server. */
     SERVER_RESTARTED,
-    /** server. */
+    /** Field: server. */
     SERVER_GONE,
-    /** server. */
+    /** Field: server. */
     SERVER_RETURNED,
-    /** server. */
+    /** Field: server. */
     SERVER_DRAINING,
-    /** server. */
+    /** Field: server. */
     SERVER_UNDRAINED,
-    /** server. */
+    /** Field: server. */
     SERVER_REMOVED,
-    /** server, other: its path. */
+    /** Fields: server, other (the device's path). */
     DEVICE_ADDED,
-    /** server, other: its path. */
+    /** Fields: server, other (the device's path). */
     DEVICE_FAILED,
-    /** server, other: its path. */
+    /** Fields: server, other (the device's path). */
     DEVICE_RETURNED,
-    /** server, other: its path. */
+    /** Fields: server, other (the device's path). */
     DEVICE_REMOVED,
-    /** Of the cluster. */
+    /** The cluster's settings changed. No fields. */
     SETTINGS_CHANGED,
-    /** Of a later version. */
+    /** A kind that only a later version knows. */
     UNKNOWN,
     /**
-     * server, other: the device's path, count: how many of its in-sync mirrors were rolled back.
+     * A device was rolled back. Fields: server, other (the device's path), count (the number of
+     * in-sync mirrors affected).
      */
     DEVICE_ROLLED_BACK,
-    /** volume: the job's first, count: of its volumes, other: its period, text: its store. */
+    /**
+     * A backup job was created or changed. Fields: volume (its first), count (of its volumes),
+     * other (its period), text (its store).
+     */
     BACKUP_SCHEDULED,
-    /** volume: the job's first, count: of its volumes, text: its store. */
+    /**
+     * A backup job was removed. Fields: volume (its first), count (of its volumes), text (its
+     * store).
+     */
     BACKUP_UNSCHEDULED,
-    /** volume: the job's first, count: of its volumes, other: the runner, text: what went wrong. */
+    /**
+     * A backup job failed. Fields: volume (its first), count (of its volumes), other (the runner),
+     * text (the error).
+     */
     BACKUP_FAILED,
-    /** volume: the job's first, count: of its volumes, other: the runner, text: its store. */
+    /**
+     * A backup job succeeded after a failure. Fields: volume (its first), count (of its volumes),
+     * other (the runner), text (its store).
+     */
     BACKUP_RECOVERED
 }

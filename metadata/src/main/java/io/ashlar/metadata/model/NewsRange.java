@@ -1,14 +1,14 @@
 package io.ashlar.metadata.model;
 
 /**
- * Which rows the table news has.
+ * The range of cluster events that the news table contains.
  *
- * @param first the oldest one's number; {@code next} if there is none
- * @param next the number of the row that comes next
- * @param bytes the sum of {@link NewsRow#bytes()}
+ * @param first the number of the oldest event; equal to {@code next} if the table is empty
+ * @param next the number of the next event to be written
+ * @param bytes the sum of {@link NewsRow#bytes()} over all rows
  */
 public record NewsRange(long first, long next, long bytes) {
 
-    /** Of a table without rows. */
+    /** The range of an empty table. */
     public static final NewsRange EMPTY = new NewsRange(1, 1, 0);
 }

@@ -1,11 +1,12 @@
 package io.ashlar.metadata.model;
 
 /**
- * A row of the table news: something that people want to know of later. Facts and no sentences, for
- * peers of different versions must write the same. What a kind does not have is empty or 0.
+ * A cluster event, as {@code ashlar events} shows it: a row of the news table. It holds fields
+ * instead of a formatted message, because metadata peers of different versions must write identical
+ * rows. Fields that its kind does not use are empty or 0.
  *
- * @param number the key, one more than that of the row before
- * @param atMillis when, by the clock of who led, in ms since 1970
+ * @param number the key; events are numbered consecutively
+ * @param atMillis the leader's clock at the time, in ms since 1970
  */
 public record NewsRow(
         long number,
@@ -17,7 +18,10 @@ public record NewsRow(
         long count,
         String text) {
 
-    /** What it counts towards the bound of the table: the same in every version. */
+    /**
+     * Returns the size that counts towards the table's limit. The formula must be the same in every
+     * version.
+     */
     public long bytes() {
         return 64L + volume.length() + server.length() + other.length() + text.length();
     }

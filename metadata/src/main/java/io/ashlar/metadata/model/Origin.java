@@ -4,22 +4,22 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 
 /**
- * The snapshot from which a clone has every block that it never changed itself.
+ * The parent snapshot of a clone. The clone reads every block that it has not changed from there.
  *
- * @param volume of the snapshot
- * @param generation 1 for a clone of a volume that is none, one more for a clone of a clone
+ * @param volume the volume of the parent snapshot
+ * @param generation the depth of the clone chain: 1 if the parent's volume is not itself a clone
  */
 public record Origin(VolumeId volume, SnapshotId snapshot, int generation) {
 
-    /** From this generation on a clone copies what it inherits: reads ask one after the other. */
+    /** A deeper clone copies its parent's data, because a read visits each ancestor in turn. */
     private static final int LONGEST_LINE = 4;
 
-    /** Where it is in the table snapshots. */
+    /** Returns the parent's key in the snapshots table. */
     public SnapshotKey key() {
         return new SnapshotKey(volume, snapshot);
     }
 
-    /** Whether so many stand behind it that its clone should stand alone. */
+    /** Whether the clone chain is so deep that the clone should copy its parent's data. */
     public boolean remote() {
         return generation > LONGEST_LINE;
     }

@@ -4,15 +4,16 @@ import io.ashlar.common.id.MirrorId;
 import java.util.List;
 
 /**
- * That an operator let an extent go on without mirrors that may hold acknowledged writes (P6).
+ * Records that an operator abandoned mirrors that may have acknowledged writes, so that an extent
+ * can be served again (P6).
  *
- * @param epoch of the volume's lease from then on; the next activation has a later one
- * @param setVersion of the in-sync set that was replaced
- * @param kept who is in sync from then on
- * @param abandoned who was until then
- * @param operator who decided
- * @param reason why
- * @param atMillis when by the operator's clock, in ms since 1970; for people only
+ * @param epoch the volume's lease epoch after the override; the next activation has a later one
+ * @param setVersion the version of the in-sync set that was replaced
+ * @param kept the new in-sync set
+ * @param abandoned the mirrors that were removed from the in-sync set
+ * @param operator the operator's name
+ * @param reason the operator's reason
+ * @param atMillis the operator's clock, in ms since 1970; for display only
  */
 public record OverrideRecord(
         long epoch,

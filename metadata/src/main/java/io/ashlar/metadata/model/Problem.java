@@ -1,21 +1,22 @@
 package io.ashlar.metadata.model;
 
 /**
- * Something that an operator should know of, and can do something about.
+ * A condition that needs an operator's attention.
  *
- * @param kind for scripts, for example {@link #DEGRADED}; later versions know more kinds
- * @param subject the name of the server or volume that it concerns
- * @param message one line that names the thing and the remedy
+ * @param kind a stable identifier for scripts, such as {@link #DEGRADED}; later versions may add
+ *     kinds
+ * @param subject the name of the server or volume concerned
+ * @param message one line that describes the problem and its remedy
  */
 public record Problem(String kind, String subject, String message) {
 
-    /** A volume has fewer mirrors within reach than it should have. */
+    /** A volume has fewer reachable in-sync mirrors than its policy requires. */
     public static final String DEGRADED = "degraded";
 
-    /** A server is alive, and other servers do not reach it, or it does not reach them. */
+    /** A server is alive, but other servers cannot reach it, or it cannot reach them. */
     public static final String UNREACHABLE = "unreachable";
 
-    /** Snapshots of a volume are not taken when they are due. */
+    /** A scheduled snapshot of a volume was not taken. */
     public static final String SCHEDULE = "schedule";
 
     /** The scheduled backup of a volume has failed, or is overdue. */
@@ -24,9 +25,9 @@ public record Problem(String kind, String subject, String message) {
     /** Backups are scheduled, and no runner is alive. */
     public static final String NO_RUNNER = "no-runner";
 
-    /** The metadata group bears fewer losses than its number of peers promises. */
+    /** The metadata group tolerates fewer failures than its number of peers should allow. */
     public static final String PEERS = "metadata-peers";
 
-    /** The mirrors of a draining server have nowhere to go. */
+    /** No other server can take the mirrors of a draining server. */
     public static final String STUCK = "drain-stuck";
 }

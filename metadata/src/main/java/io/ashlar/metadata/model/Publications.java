@@ -5,24 +5,24 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The nodes that a volume is published to. While there are any, nobody else may use it. Each epoch
- * of the lease has one such list: a change ends the epoch.
+ * The nodes that a volume is published to. If the list is not empty, only these nodes may use the
+ * volume. The list is fixed for a lease epoch: a change ends the epoch.
  *
- * @param changes how often the list has changed, which numbers its rows
+ * @param changes counts the changes of the list, and supplies the numbers of new publications
  */
 public record Publications(long changes, List<Publication> rows) {
 
-    /** Of a volume that was never published: whoever knows its name may use it. */
+    /** The list of a volume that was never published. It restricts no client. */
     public static final Publications NONE = new Publications(0, List.of());
 
-    /** Bounds a row. */
+    /** The maximum number of publications of a volume. */
     public static final int MOST = 1000;
 
     /**
-     * A node that may use the volume.
+     * A node's permission to use the volume.
      *
-     * @param number by which the node's clients say that they are meant; never given twice
-     * @param shared whether other nodes may have the volume at the same time
+     * @param number identifies the publication when the node's clients attach; never reused
+     * @param shared whether other nodes may use the volume at the same time
      */
     public record Publication(long number, String node, boolean readOnly, boolean shared) {}
 
@@ -31,25 +31,25 @@ public record Publications(long changes, List<Publication> rows) {
         rows = List.copyOf(rows);
     }
 
-    /** What a node has. */
+    /** Returns the publication of a node, if it has one. */
     public Optional<Publication> of(String node) {
         return rows.stream().filter(row -> row.node().equals(node)).findFirst();
     }
 
-    /** The same with another node. */
+    /** Returns a copy with a new publication. */
     public Publications with(String node, boolean readOnly, boolean shared) {
         Publication added = new Publication(changes + 1, node, readOnly, shared);
         return new Publications(
                 changes + 1, Stream.concat(rows.stream(), Stream.of(added)).toList());
     }
 
-    /** The same without a node. */
+    /** Returns a copy without this node. */
     public Publications without(String node) {
         return new Publications(
                 changes + 1, rows.stream().filter(row -> !row.node().equals(node)).toList());
     }
 
-    /** The same without any. */
+    /** Returns a copy without any publication. */
     public Publications empty() {
         return new Publications(changes + 1, List.of());
     }

@@ -4,10 +4,10 @@ import io.ashlar.common.config.Period;
 import java.time.Duration;
 
 /**
- * When something is due again and again. Times are in ms since 1970.
+ * A series of periodic due times. Times are in ms since 1970.
  *
- * @param every from one due time to the next
- * @param atSeconds after midnight UTC: one of the due times
+ * @param every the period
+ * @param atSeconds one of the due times, in seconds after midnight UTC
  */
 public record Recurrence(Period every, long atSeconds) {
     /** A Monday, so that weekly due times are at the start of a week. */
@@ -25,8 +25,8 @@ public record Recurrence(Period every, long atSeconds) {
     }
 
     /**
-     * Whether a due time has passed since {@code last}. A {@code last} that is more than a period
-     * ahead came from a wrong clock, and delays nothing.
+     * Whether a due time has passed since {@code last}. A {@code last} that is more than one period
+     * in the future came from a wrong clock, and is ignored.
      */
     public boolean due(long last, long now) {
         return latest(now) > last || last - latest(now) > millis();

@@ -1,14 +1,14 @@
 package io.ashlar.metadata.model;
 
 /**
- * A row of the table runners: a process that has a session. The row ends with the session.
+ * A row of the runners table. It exists for as long as the runner process has a session.
  *
- * @param id the key, drawn by the process; above 0
- * @param name for people; need not be unique
- * @param job id of the job that it runs; 0 if it is idle
+ * @param id the key: a positive number chosen by the process
+ * @param name for display; need not be unique
+ * @param job the id of the job that it runs; 0 if it is idle
  */
 public record RunnerRow(long id, String name, long job) {
-    /** The same runner with another job, or with 0 for none. */
+    /** Returns a copy with this job, or 0 for none. */
     public RunnerRow withJob(long other) {
         return new RunnerRow(id, name, other);
     }

@@ -5,15 +5,15 @@ import io.ashlar.common.id.VolumeId;
 import java.util.List;
 
 /**
- * A row of the table schedules: of which volumes snapshots are taken again and again.
+ * A row of the schedules table. A schedule takes snapshots of volumes periodically.
  *
  * @param id the key
- * @param volumes shown at one instant, in the order in which they were named
- * @param every from one snapshot to the next; a volume has one schedule of a period
- * @param atSeconds after midnight UTC, where the rhythm begins
- * @param keep so many of each volume; older ones end
- * @param lastMillis the moment of the rhythm for which some were planned last, in ms since 1970
- * @param failure why the last could not be taken; empty if they were
+ * @param volumes the volumes to snapshot at the same instant, in the order in which they were given
+ * @param every the period; a volume has at most one schedule for each period
+ * @param atSeconds one of the due times, in seconds after midnight UTC
+ * @param keep the number of snapshots to keep for each volume; older ones are deleted
+ * @param lastMillis the last due time that was handled, in ms since 1970
+ * @param failure why the last snapshots could not be taken; empty if they were taken
  */
 public record ScheduleRow(
         long id,
@@ -36,12 +36,12 @@ public record ScheduleRow(
                 && other.volumes.stream().anyMatch(volumes::contains);
     }
 
-    /** The last moment of the rhythm, at a time in ms since 1970. */
+    /** Returns the latest due time that is not after {@code now}. Times are in ms since 1970. */
     public long moment(long now) {
         return recurrence().latest(now);
     }
 
-    /** The next one after that. */
+    /** Returns the first due time after {@code now}. */
     public long next(long now) {
         return recurrence().next(now);
     }
@@ -51,29 +51,29 @@ public record ScheduleRow(
     }
 
     /**
-     * Whether snapshots are to be planned. One that was missed is made up for, and no more. What
-     * lies far ahead was written by a clock that was wrong.
+     * Whether snapshots are due. Any number of missed due times causes one snapshot. A {@code
+     * lastMillis} far in the future came from a wrong clock, and is ignored.
      */
     public boolean due(long now) {
         return recurrence().due(lastMillis, now);
     }
 
-    /** The same new schedule with another id. */
+    /** Returns a copy with this id. */
     public ScheduleRow withId(long other) {
         return new ScheduleRow(other, volumes, every, atSeconds, keep, lastMillis, failure);
     }
 
-    /** The same after snapshots for a moment were planned, or could not be. */
+    /** Returns a copy in which this due time has been handled, successfully or not. */
     public ScheduleRow at(long moment) {
         return new ScheduleRow(id, volumes, every, atSeconds, keep, moment, failure);
     }
 
-    /** The same after its snapshots could not be taken, or were: then the reason is empty. */
+    /** Returns a copy with this failure reason, which is empty after a success. */
     public ScheduleRow with(String reason) {
         return new ScheduleRow(id, volumes, every, atSeconds, keep, lastMillis, reason);
     }
 
-    /** The same without a volume that is no more. */
+    /** Returns a copy without this volume. */
     public ScheduleRow without(VolumeId volume) {
         return new ScheduleRow(
                 id,

@@ -9,17 +9,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a server says of itself and of others with its heartbeats. Kept in the leader's memory,
- * never in the log: it is of use only while it is fresh.
+ * The status that a server sends with each heartbeat. The leader keeps it in memory and never logs
+ * it, because only a fresh report is useful.
  *
- * @param version of its software, empty if it does not say
- * @param unreached living servers to which it finds no way
- * @param devices how full those are of which it knows
- * @param reconnected numbers of the requests upon which it has closed clients' connections
- * @param volumes that clients use through it or that it copies, the busiest {@link #MOST_VOLUMES}
- * @param abilities what it can do of that which all servers must before any is asked to: a number
- *     that grows; {@link #SNAPSHOTS} and later ones include those before
- * @param masterKeys that it has: it can serve the encrypted volumes whose keys they wrap
+ * @param version the server's software version; empty if it is not reported
+ * @param unreached live servers that it cannot reach
+ * @param devices the used and free space of its devices, where known
+ * @param reconnected the numbers of the reconnect requests that it has carried out
+ * @param volumes activity of the volumes that it serves or resyncs; the busiest {@link
+ *     #MOST_VOLUMES}
+ * @param abilities the server's feature level, such as {@link #SNAPSHOTS}. Each level includes the
+ *     lower ones. A feature is enabled only when all live servers support it
+ * @param masterKeys the master keys that it has; it can serve the encrypted volumes whose keys they
+ *     wrap
  */
 public record ServerReport(
         String version,
@@ -30,39 +32,39 @@ public record ServerReport(
         int abilities,
         Set<MasterId> masterKeys) {
 
-    /** The ability to take and keep snapshots. */
+    /** The feature level that supports snapshots. */
     public static final int SNAPSHOTS = 1;
 
-    /** The ability to let only those nodes use a volume that it is published to. */
+    /** The feature level that restricts a published volume to its nodes. */
     public static final int PUBLICATIONS = 2;
 
-    /** The ability to encrypt what clients write. */
+    /** The feature level that supports encrypted volumes. */
     public static final int ENCRYPTION = 3;
 
-    /** What servers of this version can do. */
+    /** The feature level of servers of this version. */
     public static final int ABILITIES = ENCRYPTION;
 
-    /** A server that says nothing, as those of the first version do. */
+    /** An empty report, as servers of the first version send it. */
     public static final ServerReport NONE = new ServerReport("", List.of(), List.of());
 
     /**
-     * A living server that does not let the reporting one in, or is not found.
+     * A live server to which the reporting server cannot connect.
      *
-     * @param nonce which process of it: a report of the one before says nothing of the next
-     * @param since how long this has lasted
-     * @param reason what the last attempt met, for people
+     * @param nonce identifies the process, so that the report does not apply after a restart
+     * @param since how long it has been unreachable
+     * @param reason the error of the last attempt, for display
      */
     public record Unreached(ServerId server, long nonce, Duration since, String reason) {}
 
-    /** A heartbeat has a bound, however many volumes there are. */
+    /** The maximum number of volumes in a report, which bounds the size of a heartbeat. */
     public static final int MOST_VOLUMES = 100;
 
     /**
-     * What a volume's clients do through the reporting server, and what that copies to mirrors that
-     * come back. All but {@code leftBytes} is counted a second.
+     * The client I/O and resync traffic of a volume on the reporting server. Counts are per second,
+     * except for {@code leftBytes}.
      *
-     * @param waitMicros how long a request took, on average
-     * @param leftBytes still to be copied
+     * @param waitMicros the average latency of a request
+     * @param leftBytes the bytes that remain to be resynced
      */
     public record VolumeUse(
             String volume,
@@ -74,7 +76,10 @@ public record ServerReport(
             long copiedBytes,
             long leftBytes) {}
 
-    /** How full a device is: volumes are thin, so this is not what is placed there. */
+    /**
+     * The actual used and free space of a device. Volumes are thin-provisioned, so this differs
+     * from its {@link Usage}.
+     */
     public record DeviceSpace(DeviceId device, long usedBytes, long freeBytes) {}
 
     /** Copies the lists. */
@@ -86,12 +91,12 @@ public record ServerReport(
         masterKeys = Set.copyOf(masterKeys);
     }
 
-    /** Of a server of the first version, or one that has nothing else to say. */
+    /** Creates a report with only the version, reachability and device space. */
     public ServerReport(String version, List<Unreached> unreached, List<DeviceSpace> devices) {
         this(version, unreached, devices, List.of());
     }
 
-    /** One that says nothing of volumes. */
+    /** Creates a report without volumes, feature level or master keys. */
     public ServerReport(
             String version,
             List<Unreached> unreached,
@@ -100,18 +105,18 @@ public record ServerReport(
         this(version, unreached, devices, reconnected, List.of(), 0, Set.of());
     }
 
-    /** The same of a server that can do so much. */
+    /** Returns a copy with this feature level. */
     public ServerReport withAbilities(int known) {
         return new ServerReport(
                 version, unreached, devices, reconnected, volumes, known, masterKeys);
     }
 
-    /** The same of a server that has these master keys. */
+    /** Returns a copy with these master keys. */
     public ServerReport withMasterKeys(Set<MasterId> keys) {
         return new ServerReport(version, unreached, devices, reconnected, volumes, abilities, keys);
     }
 
-    /** Whether the server can read and write a volume that is encrypted so. */
+    /** Whether the server has the master key that unwraps this volume key. */
     public boolean opens(WrappedKey key) {
         return masterKeys.stream().anyMatch(id -> id.print().equals(key.master().print()));
     }

@@ -5,16 +5,17 @@ import io.ashlar.common.id.ServerId;
 import java.util.UUID;
 
 /**
- * A row of the table servers.
+ * A row of the servers table.
  *
  * @param id the key
- * @param identity drawn when the server's directory is first made: two machines cannot share a name
- * @param zone failure domain; mirrors are spread over zones where there are enough
- * @param peerAddress where other servers connect
- * @param nbdAddress where clients connect
- * @param state of its session
- * @param nonce of the process that registered last
- * @param draining whether all its mirrors are to move elsewhere
+ * @param identity a random id chosen when the server's directory is created, so that two machines
+ *     cannot share a name
+ * @param zone the failure domain; mirrors are spread over zones if there are enough
+ * @param peerAddress the address to which other servers connect
+ * @param nbdAddress the address to which clients connect
+ * @param state the state of its session
+ * @param nonce the nonce of the process that registered last
+ * @param draining whether all its mirrors are being moved elsewhere
  */
 public record ServerRow(
         ServerId id,
@@ -26,12 +27,12 @@ public record ServerRow(
         long nonce,
         boolean draining) {
 
-    /** The same server with its session in another state. */
+    /** Returns a copy with this session state. */
     public ServerRow withState(ServerState next) {
         return new ServerRow(id, identity, zone, peerAddress, nbdAddress, next, nonce, draining);
     }
 
-    /** The same server, draining or not. */
+    /** Returns a copy with this draining flag. */
     public ServerRow withDraining(boolean yes) {
         return new ServerRow(id, identity, zone, peerAddress, nbdAddress, state, nonce, yes);
     }

@@ -4,6 +4,6 @@ package io.ashlar.metadata.model;
 public enum ServerState {
     /** Heartbeats arrive. */
     ALIVE,
-    /** None arrived for a session term: its leases may be granted to others. */
+    /** No heartbeat arrived for a session term. The server's leases may be granted to others. */
     EXPIRED
 }

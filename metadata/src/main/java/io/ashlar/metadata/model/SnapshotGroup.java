@@ -4,43 +4,43 @@ import io.ashlar.common.id.SnapshotId;
 import java.util.List;
 
 /**
- * Of which group a snapshot is: those of one show several volumes at one instant, and are taken all
- * or none.
+ * A snapshot's membership in a group. The snapshots of a group show several volumes at the same
+ * instant, and either all or none of them are taken.
  *
- * @param first the group's id: that of its first snapshot; the others have the next ones
- * @param size how many they are
- * @param stage how far this one is
- * @param epoch of the coordinator that brought it there, 0 if none has
+ * @param first the id of the group and of its first snapshot; the others have consecutive ids
+ * @param size the number of snapshots in the group
+ * @param stage the progress of this snapshot
+ * @param epoch the lease epoch of the coordinator that reported this stage; 0 if none has
  */
 public record SnapshotGroup(SnapshotId first, int size, Stage stage, long epoch) {
 
-    /** What the coordinators of a group's volumes do together, step by step. */
+    /** The stages that the coordinators of a group's volumes pass through together. */
     public enum Stage {
-        /** Its coordinator does not know of it yet. */
+        /** The coordinator has not reported yet. */
         PLANNED,
-        /** It serves the volume, and could take the snapshot now. */
+        /** The coordinator serves the volume, and could take the snapshot now. */
         READY,
-        /** It gives no change a place. When all hold theirs back, each cuts. */
+        /** The coordinator holds back new writes. Once all do, each sets its snapshot point. */
         HOLDING,
-        /** It has cut, and this is on stable storage. */
+        /** The snapshot point is on stable storage. */
         CUT,
-        /** All have. */
+        /** The snapshot points of the whole group are on stable storage. */
         TAKEN
     }
 
-    /** Whether all snapshots of a group are as far as this; true if there are none any more. */
+    /** Whether all snapshots of a group have reached this stage. True for an empty list. */
     public static boolean reached(List<SnapshotRow> group, Stage stage) {
         return group.stream()
                 .flatMap(row -> row.group().stream())
                 .allMatch(of -> of.stage().compareTo(stage) >= 0);
     }
 
-    /** The last of the ids that the group has. */
+    /** Returns the id of the group's last snapshot. */
     public SnapshotId last() {
         return new SnapshotId(first.value() + size - 1);
     }
 
-    /** The same group with a snapshot that is further. */
+    /** Returns a copy with this stage, reported in epoch {@code by}. */
     public SnapshotGroup at(Stage next, long by) {
         return new SnapshotGroup(first, size, next, by);
     }

@@ -3,18 +3,23 @@ package io.ashlar.metadata.model;
 import io.ashlar.common.id.VolumeId;
 import java.util.Comparator;
 
-/** A clone and the snapshot that is its origin: those of a snapshot are neighbours. */
+/**
+ * The key of the index of clones by parent snapshot. It sorts by parent first.
+ *
+ * @param origin the parent snapshot
+ * @param heir the clone
+ */
 public record SnapshotHeir(SnapshotKey origin, VolumeId heir) implements Comparable<SnapshotHeir> {
 
     private static final Comparator<SnapshotHeir> ORDER =
             Comparator.comparing(SnapshotHeir::origin).thenComparing(SnapshotHeir::heir);
 
-    /** Before all clones of a snapshot. */
+    /** Returns the lowest key for a parent snapshot. */
     public static SnapshotHeir first(SnapshotKey origin) {
         return new SnapshotHeir(origin, new VolumeId(1));
     }
 
-    /** Behind all clones of a snapshot. */
+    /** Returns the highest key for a parent snapshot. */
     public static SnapshotHeir last(SnapshotKey origin) {
         return new SnapshotHeir(origin, new VolumeId(Long.MAX_VALUE));
     }

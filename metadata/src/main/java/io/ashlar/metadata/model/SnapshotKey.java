@@ -4,23 +4,23 @@ import io.ashlar.common.id.SnapshotId;
 import io.ashlar.common.id.VolumeId;
 import java.util.Comparator;
 
-/** Where a snapshot is in its table: those of a volume are neighbours, the oldest first. */
+/** The key of the snapshots table. It sorts by volume, and then from oldest to newest. */
 public record SnapshotKey(VolumeId volume, SnapshotId snapshot) implements Comparable<SnapshotKey> {
 
     private static final Comparator<SnapshotKey> ORDER =
             Comparator.comparing(SnapshotKey::volume).thenComparing(SnapshotKey::snapshot);
 
-    /** Before all snapshots of a volume. */
+    /** Returns the lowest key for a volume. */
     public static SnapshotKey first(VolumeId volume) {
         return new SnapshotKey(volume, new SnapshotId(1));
     }
 
-    /** Behind all snapshots of a volume. */
+    /** Returns the highest key for a volume. */
     public static SnapshotKey last(VolumeId volume) {
         return new SnapshotKey(volume, new SnapshotId(Long.MAX_VALUE));
     }
 
-    /** Right behind this one. */
+    /** Returns the key that immediately follows this one. */
     public SnapshotKey next() {
         return new SnapshotKey(volume, new SnapshotId(snapshot.value() + 1));
     }

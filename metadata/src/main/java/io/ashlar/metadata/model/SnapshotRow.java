@@ -6,19 +6,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A row of the table snapshots.
+ * A row of the snapshots table.
  *
- * @param id the key, with the volume
- * @param volume of which it is
+ * @param id the key, together with the volume
+ * @param volume the volume that the snapshot belongs to
  * @param name unique among the volume's snapshots
- * @param sizeBytes of the volume in the epoch that took it; until then, when it was planned
- * @param atMillis when that was, in ms since 1970; for people only
- * @param cuts where it lies in the history of each extent, in order; empty until it is taken
- * @param origin the volume's, when it was asked for: what it shows where the volume had nothing
- * @param heirs how many clones, and snapshots of clones, have it as their origin
- * @param deleted whether it has no name any more, and is there only for its heirs
- * @param group of which it is, if it was asked for together with others
- * @param schedule that made it, and ends it; 0 if somebody did by hand
+ * @param sizeBytes the volume's size in the epoch that took the snapshot; until then, its size at
+ *     planning
+ * @param atMillis when the snapshot was requested, in ms since 1970; for display only
+ * @param cuts the snapshot point in each extent, in extent order; empty while the snapshot is only
+ *     planned
+ * @param origin the volume's parent snapshot at the time of the request, which supplies the blocks
+ *     that the volume had not written
+ * @param heirs the reference count: the number of clones, and snapshots of clones, that have this
+ *     snapshot as their parent
+ * @param deleted whether the snapshot was deleted, and is kept only because it is still referenced
+ * @param group its group, if it was requested together with snapshots of other volumes
+ * @param schedule the id of the schedule or job that created it and will delete it; 0 for a manual
+ *     snapshot
  */
 public record SnapshotRow(
         SnapshotId id,
@@ -33,7 +38,7 @@ public record SnapshotRow(
         Optional<SnapshotGroup> group,
         long schedule) {
 
-    /** A snapshot of a volume that is no clone, and that has none. */
+    /** Creates a manual snapshot without a parent, clones or a group. */
     public SnapshotRow(
             SnapshotId id,
             VolumeId volume,
@@ -60,28 +65,28 @@ public record SnapshotRow(
         cuts = List.copyOf(cuts);
     }
 
-    /** Where it is in the table. */
+    /** Returns its key in the snapshots table. */
     public SnapshotKey key() {
         return new SnapshotKey(volume, id);
     }
 
     /**
-     * Whether every in-sync mirror has it on stable storage, and the others of its group; else it
-     * is planned.
+     * Whether the snapshot, and every other in its group, is durable on all in-sync mirrors.
+     * Otherwise it is only planned.
      */
     public boolean taken() {
         return !cuts.isEmpty()
                 && group.map(of -> of.stage() == SnapshotGroup.Stage.TAKEN).orElse(true);
     }
 
-    /** The same new snapshot with another id. */
+    /** Returns a copy with this id. */
     public SnapshotRow withId(SnapshotId other) {
         return new SnapshotRow(
                 other, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group,
                 schedule);
     }
 
-    /** The same snapshot of a group, or further in it. */
+    /** Returns a copy with this group and stage. */
     public SnapshotRow inGroup(SnapshotGroup of) {
         return new SnapshotRow(
                 id,
@@ -97,45 +102,45 @@ public record SnapshotRow(
                 schedule);
     }
 
-    /** The same snapshot, made by a schedule. */
+    /** Returns a copy that belongs to this schedule or job. */
     public SnapshotRow of(long maker) {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, deleted, group, maker);
     }
 
-    /** The same snapshot, cut at these places. */
+    /** Returns a copy with these snapshot points. */
     public SnapshotRow taken(List<ExtentCut> places) {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, places, origin, heirs, deleted, group,
                 schedule);
     }
 
-    /** The same snapshot with another size. */
+    /** Returns a copy with this size. */
     public SnapshotRow withSize(long bytes) {
         return new SnapshotRow(
                 id, volume, name, bytes, atMillis, cuts, origin, heirs, deleted, group, schedule);
     }
 
-    /** The same snapshot with what it shows where its volume had nothing. */
+    /** Returns a copy with this parent snapshot. */
     public SnapshotRow withOrigin(Optional<Origin> from) {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, cuts, from, heirs, deleted, group, schedule);
     }
 
-    /** The same snapshot with more heirs, or fewer. */
+    /** Returns a copy with this reference count. */
     public SnapshotRow withHeirs(int count) {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, cuts, origin, count, deleted, group,
                 schedule);
     }
 
-    /** The same snapshot without its name. */
+    /** Returns a copy that is marked as deleted. */
     public SnapshotRow asDeleted() {
         return new SnapshotRow(
                 id, volume, name, sizeBytes, atMillis, cuts, origin, heirs, true, group, schedule);
     }
 
-    /** Whether both are the same snapshot, taken at the same place. */
+    /** Whether both rows describe the same snapshot with the same snapshot points. */
     public boolean sameAs(SnapshotRow other) {
         return id.equals(other.id) && volume.equals(other.volume) && cuts.equals(other.cuts);
     }

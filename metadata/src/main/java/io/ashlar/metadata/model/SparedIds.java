@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Ids that were left out when a group began anew with tables from elsewhere: the old one may have
- * given them out after those were written.
+ * Id ranges that were skipped when a metadata group was started from imported tables. The old group
+ * may have allocated these ids after the tables were exported.
  *
- * @param volumes of volumes and snapshots
- * @param mirrors of mirrors
+ * @param volumes skipped ids of volumes and snapshots
+ * @param mirrors skipped ids of mirrors
  */
 public record SparedIds(List<KnownIds.Range> volumes, List<KnownIds.Range> mirrors) {
 
-    /** Of a group that began with nothing. */
+    /** No ids were skipped. */
     public static final SparedIds NONE = new SparedIds(List.of(), List.of());
 
     /** Copies the lists. */
@@ -22,7 +22,7 @@ public record SparedIds(List<KnownIds.Range> volumes, List<KnownIds.Range> mirro
         mirrors = List.copyOf(mirrors);
     }
 
-    /** With those between two states of the counters. */
+    /** Returns a copy that also contains the ids between two states of the counters. */
     public SparedIds and(Counters before, Counters after) {
         return new SparedIds(
                 and(volumes, before.nextVolume(), after.nextVolume()),

@@ -4,48 +4,48 @@ import io.ashlar.common.id.VolumeId;
 import java.util.UUID;
 
 /**
- * A row of any of the tables from which all others follow: what a copy of them consists of. News
- * are no part of it.
+ * A row of any primary table. A copy of the tables consists of these rows; indexes are derived from
+ * them, and cluster events are not copied.
  */
 public sealed interface TableRow {
 
     /** The cluster's id, counters and settings. */
     record Cluster(ClusterRow row) implements TableRow {}
 
-    /** Of the table servers. */
+    /** A row of the servers table. */
     record Server(ServerRow row) implements TableRow {}
 
-    /** Of the table devices. */
+    /** A row of the devices table. */
     record Device(DeviceRow row) implements TableRow {}
 
-    /** Of the table volumes. */
+    /** A row of the volumes table. */
     record Volume(VolumeRow row) implements TableRow {}
 
-    /** Of the table mirrors. */
+    /** A row of the mirrors table. */
     record Extent(ExtentRow row) implements TableRow {}
 
-    /** Of the table locations. */
+    /** A row of the locations table. */
     record Mirror(LocationRow row) implements TableRow {}
 
-    /** Of the table snapshots. */
+    /** A row of the snapshots table. */
     record Snapshot(SnapshotRow row) implements TableRow {}
 
-    /** Of the table schedules. */
+    /** A row of the schedules table. */
     record Schedule(ScheduleRow row) implements TableRow {}
 
-    /** Of the table jobs. */
+    /** A row of the jobs table. */
     record Job(JobRow row) implements TableRow {}
 
-    /** Of the table runners. */
+    /** A row of the runners table. */
     record Runner(RunnerRow row) implements TableRow {}
 
-    /** Of the table backups. */
+    /** A row of the backups table. */
     record Backup(BackupRow row) implements TableRow {}
 
     /**
-     * Of the table requests.
+     * A row of the requests table.
      *
-     * @param made what the request made: a volume, or a first snapshot
+     * @param made the id of the volume, or of the first snapshot, that the request created
      */
     record Request(UUID request, VolumeId made) implements TableRow {}
 }

@@ -1,30 +1,30 @@
 package io.ashlar.metadata.model;
 
 /**
- * What is counted as it changes, because counting it anew means reading every row.
+ * Counters that are maintained incrementally, because recomputing them would read every row.
  *
- * @param volumes how many have a name
- * @param mirrorsGone how many mirrors have lost their place: servers drop theirs when it grows.
- *     Peers may differ in it
- * @param level the highest of the log that was applied: all peers knew it then, also one that is
- *     away now
+ * @param volumes the number of volumes that are not deleted
+ * @param mirrorsGone the number of mirrors removed so far; an increase makes servers check which
+ *     mirrors to delete. It may differ between metadata peers
+ * @param level the highest feature level of any applied event. All metadata peers supported it at
+ *     that time, including any that is down now
  */
 public record Tally(int volumes, long mirrorsGone, int level) {
 
-    /** Of empty tables. */
+    /** The counters of empty tables. */
     public static final Tally NOTHING = new Tally(0, 0, 0);
 
-    /** With so many named volumes. */
+    /** Returns a copy with this number of volumes. */
     public Tally withVolumes(int count) {
         return new Tally(count, mirrorsGone, level);
     }
 
-    /** With one mirror gone more. */
+    /** Returns a copy that counts one more removed mirror. */
     public Tally withMirrorGone() {
         return new Tally(volumes, mirrorsGone + 1, level);
     }
 
-    /** With an entry of this level applied. */
+    /** Returns a copy whose feature level is at least {@code applied}. */
     public Tally withLevel(int applied) {
         return new Tally(volumes, mirrorsGone, Math.max(level, applied));
     }

@@ -1,33 +1,33 @@
 package io.ashlar.metadata.model;
 
 /**
- * A row of the table usage: what is placed on a device. Volumes are thin, so this is what their
- * mirrors may come to hold, not what they hold.
+ * A row of the usage table: the space allocated on a device. Volumes are thin-provisioned, so this
+ * is the size that the mirrors can grow to, not the space that they use.
  *
- * @param mirrors how many
- * @param bytes the sum of the sizes of their extents
+ * @param mirrors the number of mirrors on the device
+ * @param bytes the total size of their extents
  */
 public record Usage(long mirrors, long bytes) {
 
-    /** Nothing is placed there. */
+    /** The usage of a device without mirrors. */
     public static final Usage NONE = new Usage(0, 0);
 
-    /** With one more mirror. */
+    /** Returns the usage with one more mirror. */
     public Usage plus(long extentBytes) {
         return new Usage(mirrors + 1, bytes + extentBytes);
     }
 
-    /** Together with what others take. */
+    /** Returns the sum of both. */
     public Usage plus(Usage other) {
         return new Usage(mirrors + other.mirrors, bytes + other.bytes);
     }
 
-    /** With the same mirrors, one of which has grown. */
+    /** Returns the usage after one mirror has grown. */
     public Usage grown(long moreBytes) {
         return new Usage(mirrors, bytes + moreBytes);
     }
 
-    /** With one mirror less. */
+    /** Returns the usage with one mirror fewer. */
     public Usage minus(long extentBytes) {
         return new Usage(mirrors - 1, bytes - extentBytes);
     }

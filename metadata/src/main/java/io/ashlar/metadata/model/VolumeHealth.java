@@ -1,17 +1,17 @@
 package io.ashlar.metadata.model;
 
 /**
- * How many mirrors the worst extent of a volume has.
+ * The lowest mirror counts among a volume's extents.
  *
- * @param inSync those that hold every acknowledged write, by the tables
- * @param reachable those of them whose server is alive and can be reached, and whose device is well
+ * @param inSync the mirrors that have every acknowledged write, according to the tables
+ * @param reachable the in-sync mirrors on an online device of a live, reachable server
  */
 public record VolumeHealth(int inSync, int reachable) {
 
     /**
-     * The state of the volume.
+     * Returns the state of the volume.
      *
-     * @param mirrors how many each extent should have
+     * @param mirrors the number of mirrors that its policy requires
      */
     public VolumeState state(int mirrors) {
         return reachable == 0

@@ -3,27 +3,30 @@ package io.ashlar.metadata.model;
 import java.time.Duration;
 
 /**
- * How much all clients of a volume together may ask for.
+ * The rate limits for all clients of a volume together.
  *
- * @param iops reads, writes, trims and zeroings a second; 0: no limit
- * @param bytesPerSecond that are read and written; 0: no limit
- * @param burst of how long a time what was not asked for may be asked for at once, later
+ * @param iops reads, writes, trims and zeroing requests per second; 0 for no limit
+ * @param bytesPerSecond bytes read and written per second; 0 for no limit
+ * @param burst how much unused allowance, measured as time, the volume may spend in a burst
  */
 public record VolumeLimits(long iops, long bytesPerSecond, Duration burst) {
 
-    /** With less a client's full queue waits for longer than a kernel waits for a disk. */
+    /**
+     * The lowest IOPS limit. Below it, a full client queue would take longer than the kernel's I/O
+     * timeout.
+     */
     public static final long LEAST_IOPS = 100;
 
-    /** The same, for bytes: 8 MiB. */
+    /** The lowest bandwidth limit, 8 MiB/s, for the same reason. */
     public static final long LEAST_BYTES = 8 << 20;
 
-    /** More than any device gives; keeps sums of times within a long. */
+    /** The highest limit. It exceeds any device, and keeps time calculations within a long. */
     public static final long MOST = 1L << 40;
 
     /** The longest burst. */
     public static final Duration LONGEST_BURST = Duration.ofHours(1);
 
-    /** Nobody has to wait. */
+    /** No limits. */
     public static final VolumeLimits NONE = new VolumeLimits(0, 0, Duration.ZERO);
 
     /** Checks the bounds. */
@@ -43,7 +46,7 @@ public record VolumeLimits(long iops, long bytesPerSecond, Duration burst) {
         }
     }
 
-    /** Whether anybody may have to wait. */
+    /** Whether any limit is set. */
     public boolean any() {
         return iops > 0 || bytesPerSecond > 0;
     }

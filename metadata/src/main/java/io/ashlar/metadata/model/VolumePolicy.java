@@ -5,39 +5,39 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * How a volume is kept.
+ * A volume's settings for redundancy, rate limits and encryption.
  *
- * @param mirrors how many mirrors each extent has, 1 to 8
- * @param minInSync below this many in-sync mirrors no mirror is removed for slowness alone; 1 to
- *     {@code mirrors}
- * @param limits what its clients may ask for
- * @param key by which its blocks are encrypted, if they are
+ * @param mirrors the number of mirrors of each extent, 1 to 8
+ * @param minInSync a mirror that is merely slow is not removed if that would leave fewer in-sync
+ *     mirrors than this; 1 to {@code mirrors}
+ * @param limits the rate limits for its clients
+ * @param key the wrapped volume key; empty if the volume is not encrypted
  */
 public record VolumePolicy(
         int mirrors, int minInSync, VolumeLimits limits, Optional<WrappedKey> key) {
 
-    /** The most mirrors an extent can have. */
+    /** The maximum number of mirrors of an extent. */
     public static final int MAX_MIRRORS = 8;
 
-    /** Bytes of an extent, unless a volume was made with another size. */
+    /** The default extent size in bytes. */
     public static final long DEFAULT_EXTENT = 16L << 30;
 
-    /** Without limits. */
+    /** Creates a policy without rate limits or encryption. */
     public VolumePolicy(int mirrors, int minInSync) {
         this(mirrors, minInSync, VolumeLimits.NONE);
     }
 
-    /** Not encrypted. */
+    /** Creates a policy without encryption. */
     public VolumePolicy(int mirrors, int minInSync, VolumeLimits limits) {
         this(mirrors, minInSync, limits, Optional.empty());
     }
 
-    /** The same with another key, or with the same one wrapped anew. */
+    /** Returns a copy with this wrapped key. */
     public VolumePolicy withKey(Optional<WrappedKey> other) {
         return new VolumePolicy(mirrors, minInSync, limits, other);
     }
 
-    /** Whether what is written under one can be read under the other. */
+    /** Whether both policies use the same volume key, however it is wrapped, or both use none. */
     public boolean sameKey(VolumePolicy other) {
         return keyId().equals(other.keyId());
     }

@@ -7,20 +7,20 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A row of the table volumes.
+ * A row of the volumes table.
  *
  * @param id the key
- * @param name unique among living volumes
+ * @param name unique among volumes that are not deleted
  * @param sizeBytes a multiple of 512, at least 512
- * @param extentBytes size of every extent but perhaps the last; a multiple of 1 MiB
- * @param extents in order of their place in the volume
- * @param policy how it is kept
- * @param lease who coordinates it
- * @param grownIn the lease's epoch when the volume grew last, was published to other nodes or got
- *     another policy, 0 if it never has: who holds a lease of that epoch knows what was before
- * @param origin what it has where it was never written: nothing but zeros, unless it is a clone
- * @param deleted whether it has no name any more, and is there only for clones of its snapshots
- * @param publications who may use it
+ * @param extentBytes the size of every extent except possibly the last; a multiple of 1 MiB
+ * @param extents the extents, in the order of their offsets
+ * @param policy its redundancy, rate limits and key
+ * @param lease its current coordinator and epoch
+ * @param grownIn the lease epoch during which the size, publications or policy last changed; 0 if
+ *     they never did. The coordinator of that epoch still works with the old values
+ * @param origin the parent snapshot of a clone; in any other volume, unwritten blocks read as zeros
+ * @param deleted whether the volume was deleted, and is kept only for clones of its snapshots
+ * @param publications the nodes that may use it
  */
 public record VolumeRow(
         VolumeId id,
@@ -35,7 +35,7 @@ public record VolumeRow(
         boolean deleted,
         Publications publications) {
 
-    /** A volume that is published to nobody. */
+    /** Creates a volume that is not published. */
     public VolumeRow(
             VolumeId id,
             String name,
@@ -61,7 +61,7 @@ public record VolumeRow(
                 Publications.NONE);
     }
 
-    /** A volume of the size that it had from the start, and no clone. */
+    /** Creates a volume that has never grown and is not a clone. */
     public VolumeRow(
             VolumeId id,
             String name,
@@ -79,15 +79,15 @@ public record VolumeRow(
     }
 
     /**
-     * The size of the extent at a place: {@code extentBytes}, but for the last what is left.
+     * Returns the size of an extent: {@code extentBytes}, or the remainder for the last one.
      *
-     * @param index from 0, below the number of extents
+     * @param index the extent's position, from 0
      */
     public long extentSize(int index) {
         return Math.min(extentBytes, sizeBytes - index * extentBytes);
     }
 
-    /** The same new volume with other ids. */
+    /** Returns a copy with these volume and extent ids. */
     public VolumeRow withIds(VolumeId other, List<ExtentId> slices) {
         return new VolumeRow(
                 other,
@@ -103,7 +103,7 @@ public record VolumeRow(
                 publications);
     }
 
-    /** The same volume under another lease. */
+    /** Returns a copy with this lease. */
     public VolumeRow withLease(Lease next) {
         return new VolumeRow(
                 id,
@@ -119,7 +119,7 @@ public record VolumeRow(
                 publications);
     }
 
-    /** The same volume as a clone, or as none any more. */
+    /** Returns a copy with this parent snapshot, or without one. */
     public VolumeRow withOrigin(Optional<Origin> from) {
         return new VolumeRow(
                 id,
@@ -135,7 +135,7 @@ public record VolumeRow(
                 publications);
     }
 
-    /** The same volume without its name; who serves it will hear. */
+    /** Returns a copy that is marked as deleted. */
     public VolumeRow asDeleted() {
         return new VolumeRow(
                 id,
@@ -151,7 +151,7 @@ public record VolumeRow(
                 publications);
     }
 
-    /** The same volume with more bytes, and these extents behind those that it has. */
+    /** Returns a copy with this size, and with these extents appended. */
     public VolumeRow grown(long bytes, List<ExtentId> more) {
         List<ExtentId> all = Stream.concat(extents.stream(), more.stream()).toList();
         return new VolumeRow(
@@ -168,12 +168,12 @@ public record VolumeRow(
                 publications);
     }
 
-    /** The same volume for other nodes; its coordinator is to begin another epoch. */
+    /** Returns a copy with these publications. The coordinator must start a new epoch. */
     public VolumeRow published(Publications next) {
         return withPublications(next, lease.epoch());
     }
 
-    /** The same volume for other nodes, while nobody coordinates it. */
+    /** Returns a copy with these publications, for a volume without a coordinator. */
     public VolumeRow withPublications(Publications next) {
         return withPublications(next, grownIn);
     }
@@ -194,8 +194,8 @@ public record VolumeRow(
     }
 
     /**
-     * The same volume, kept otherwise; its coordinator is to begin another epoch. Who has the key
-     * already need not know how it is wrapped.
+     * Returns a copy with this policy. The coordinator must start a new epoch, unless only the
+     * wrapping of the key changed.
      */
     public VolumeRow withPolicy(VolumePolicy next) {
         boolean wrapped = next.sameKey(policy) && next.withKey(policy.key()).equals(policy);
@@ -213,10 +213,7 @@ public record VolumeRow(
                 publications);
     }
 
-    /**
-     * Whether its coordinator does not know of bytes that it has, who may use it, or how it is to
-     * be kept.
-     */
+    /** Whether the size, publications or policy changed during the current coordinator's epoch. */
     public boolean outgrown() {
         return lease.holder().isPresent() && lease.epoch() == grownIn;
     }

@@ -1,12 +1,12 @@
 package io.ashlar.metadata.model;
 
-/** How a volume is, in a word. */
+/** A summary of a volume's health. */
 public enum VolumeState {
-    /** Each extent has as many mirrors in sync and within reach as it should have. */
+    /** Every extent has as many reachable in-sync mirrors as the policy requires. */
     HEALTHY(1),
-    /** An extent has fewer. */
+    /** An extent has fewer reachable in-sync mirrors than the policy requires. */
     DEGRADED(2),
-    /** An extent has none: its clients wait. */
+    /** An extent has no reachable in-sync mirror. Requests for it wait. */
     UNAVAILABLE(3);
 
     private final int number;
@@ -15,7 +15,7 @@ public enum VolumeState {
         this.number = number;
     }
 
-    /** What stands for it in messages. */
+    /** Returns the number that represents this state on the wire. */
     public int number() {
         return number;
     }

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Everything the tables say of one volume, read at one point of the log.
+ * All rows of one volume, read at one log index.
  *
- * @param volume its row
- * @param extents its rows of the table mirrors, in order
- * @param locations of every mirror of every extent
- * @param servers those that the locations and the lease name
- * @param snapshots of the volume, in the order in which they were asked for, those that are there
- *     for clones only included
- * @param originCuts the cuts of the snapshot from which the volume or its snapshots inherit, in
- *     extent order; empty if nothing inherits, or if the leader runs an earlier version
+ * @param volume the volume's row
+ * @param extents the rows of its extents, in order
+ * @param locations the location of every mirror of every extent
+ * @param servers the servers that the locations and the lease refer to
+ * @param snapshots its snapshots in the order of their creation, including deleted ones that are
+ *     kept for clones
+ * @param originCuts the snapshot points of the parent of the volume or of its snapshots, in extent
+ *     order; empty if there is no parent, or if the leader runs an earlier version
  */
 public record VolumeView(
         VolumeRow volume,
@@ -25,7 +25,7 @@ public record VolumeView(
         List<SnapshotRow> snapshots,
         List<ExtentCut> originCuts) {
 
-    /** Without the cuts of an origin. */
+    /** Creates a view without the snapshot points of a parent. */
     public VolumeView(
             VolumeRow volume,
             List<ExtentRow> extents,
@@ -35,7 +35,7 @@ public record VolumeView(
         this(volume, extents, locations, servers, snapshots, List.of());
     }
 
-    /** Of a volume without snapshots. */
+    /** Creates the view of a volume without snapshots. */
     public VolumeView(
             VolumeRow volume,
             List<ExtentRow> extents,
@@ -53,7 +53,7 @@ public record VolumeView(
         originCuts = List.copyOf(originCuts);
     }
 
-    /** The snapshots that people know. */
+    /** Returns the snapshots that are not deleted. */
     public List<SnapshotRow> namedSnapshots() {
         return snapshots.stream().filter(row -> !row.deleted()).toList();
     }

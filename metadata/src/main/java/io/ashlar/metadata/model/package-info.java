@@ -1,4 +1,8 @@
-/** The rows of the mapping tables, as values. Pure: no I/O, no clock, no library. */
+/**
+ * The rows of the mapping tables, as immutable values. This package uses no I/O, clock or
+ * third-party library. Labels such as P5 and H13 refer to the guarantees and hazards in
+ * protocol.md.
+ */
 @NullMarked
 package io.ashlar.metadata.model;
 

@@ -1,10 +1,10 @@
 package io.ashlar.metadata.store;
 
 /**
- * The log entry up to which the tables hold the log.
+ * The last log entry that was applied to the tables.
  *
- * @param term its term
- * @param index its index; -1 before the first
+ * @param term the entry's Raft term
+ * @param index the entry's index; -1 before the first entry
  */
 public record Applied(long term, long index) {
 

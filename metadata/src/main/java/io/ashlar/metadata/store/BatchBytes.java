@@ -13,7 +13,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatchWithIndex;
 import org.rocksdb.WriteOptions;
 
-/** The database with changes on top that are not in it yet. */
+/** A view of the database that includes the changes of an uncommitted write batch. */
 final class BatchBytes implements Bytes, AutoCloseable {
 
     private static final int MOST_RECENT = 4096;
@@ -22,7 +22,7 @@ final class BatchBytes implements Bytes, AutoCloseable {
     private final WriteBatchWithIndex batch = new WriteBatchWithIndex(true);
     private final ReadOptions options = new ReadOptions();
 
-    /** Rows as they were last read or written: events read the same ones again and again. */
+    /** Caches recently read or written rows, because an event reads the same rows repeatedly. */
     private final Map<Key, Optional<byte[]>> recent = new HashMap<>();
 
     private final BitSet changed = new BitSet();
@@ -66,7 +66,7 @@ final class BatchBytes implements Bytes, AutoCloseable {
     @Override
     public void scan(
             int column, byte[] from, Optional<byte[]> until, BiPredicate<byte[], byte[]> visitor) {
-        // The merged iterator owns the one beneath it.
+        // The merged iterator owns the base iterator.
         try (Scan scan = new Scan(options, from, until);
                 RocksIterator rows =
                         batch.newIteratorWithBase(

@@ -3,14 +3,14 @@ package io.ashlar.metadata.store;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
-/** The bytes under the tables: a snapshot of the database, or a batch that is being filled. */
+/** The key-value storage under the tables: a RocksDB snapshot, or an open write batch. */
 interface Bytes {
 
     Optional<byte[]> get(int column, byte[] key);
 
     /**
-     * Visits the rows with keys from one up to another, which is not included, in order, until the
-     * visitor has seen enough and says false.
+     * Visits rows in key order from {@code from} up to {@code until}, exclusive, while the visitor
+     * returns true.
      */
     void scan(int column, byte[] from, Optional<byte[]> until, BiPredicate<byte[], byte[]> visitor);
 

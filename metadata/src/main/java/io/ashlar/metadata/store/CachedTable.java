@@ -8,13 +8,15 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * The decoded rows of a small table that is often read whole and seldom changes. The first reader
- * fills it; whoever changes the table makes another one. Thread-safe.
+ * Caches the decoded rows of a small table that is often scanned and rarely changes. The first
+ * reader fills the cache, and a writer replaces it with a new one. Thread-safe.
  */
 final class CachedTable<K, V> {
     private volatile Optional<Map<K, V>> cached = Optional.empty();
 
-    /** For reading only; all tables that are given here must have the same rows. */
+    /**
+     * Returns a read-only cached view. Every table passed to this method must have the same rows.
+     */
     Table<K, V> over(Table<K, V> stored) {
         return new View(stored);
     }

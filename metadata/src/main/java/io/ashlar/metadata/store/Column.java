@@ -43,16 +43,16 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * A table as bytes: the name of its column family and the codecs of its keys and rows. Keys sort as
- * their values do.
+ * The storage layout of a table: its column family, and the encoding of its keys and rows. Encoded
+ * keys sort in the same order as their values.
  *
- * <p>A table that came later shares the column family "default", and its keys begin with its name:
- * RocksDB of an earlier version does not open a database with a family that it does not know, and
- * peers of one group send each other theirs.
+ * <p>Tables added after the first version share the column family "default", and prefix their keys
+ * with their name. An earlier version cannot open a database with an unknown column family, and
+ * metadata peers send each other their databases.
  *
- * @param number its place among the column families of the database, from 1; 0 is "default"
- * @param keyBytes what a key is in a column family of its own
- * @param format of tables that have, or had, such a row
+ * @param number the index of its column family, from 1; 0 is "default"
+ * @param keyBytes encodes a key, without the table's prefix
+ * @param format the database format that storing a given row requires
  */
 record Column<K, V>(
         int number,
@@ -63,7 +63,7 @@ record Column<K, V>(
         Function<byte[], V> row,
         ToLongFunction<V> format) {
 
-    /** Of a table that earlier versions know, or can do without. */
+    /** Defines a table that earlier versions either know or can safely ignore. */
     Column(
             int number,
             String name,
@@ -84,7 +84,7 @@ record Column<K, V>(
                     parser("volumes", Rows.VolumeRow.parser(), RowCodec::decode),
                     Column::formatOf);
 
-    /** The first version would lose who may use a volume, its limits and its key. */
+    /** The first version would drop a volume's publications, limits and key. */
     private static long formatOf(VolumeRow row) {
         boolean plain =
                 row.publications().equals(Publications.NONE)
@@ -220,7 +220,10 @@ record Column<K, V>(
                                     new ExtentId(Keys.second(bytes)),
                                     (int) Keys.last(bytes)));
 
-    /** Names are not of one length: behind one comes what sorts before all that a name has. */
+    /**
+     * Names vary in length, so a zero byte follows the name. It sorts before every character of a
+     * name.
+     */
     static final Column<ServerVolume, Long> HELD =
             new Column<>(
                     Database.DEFAULT,
@@ -300,7 +303,7 @@ record Column<K, V>(
                     row -> JobCodec.encode(row).toByteArray(),
                     parser("backups", Rows.BackupRow.parser(), JobCodec::decode));
 
-    /** Those with column families, in the order of their numbers. */
+    /** The tables with their own column family, in the order of their numbers. */
     static final List<Column<?, ?>> ALL =
             List.of(VOLUMES, NAMES, REQUESTS, EXTENTS, LOCATIONS, SERVERS, DEVICES, USAGE);
 
@@ -308,12 +311,12 @@ record Column<K, V>(
         return number == Database.DEFAULT;
     }
 
-    /** What all its keys begin with. */
+    /** Returns the prefix of all its keys. */
     byte[] from() {
         return later() ? Keys.text(name + "/") : new byte[0];
     }
 
-    /** What follows its last key. */
+    /** Returns the exclusive upper bound of its keys. */
     Optional<byte[]> until() {
         return later() ? Optional.of(Keys.text(name + "0")) : Optional.empty(); // '0' is '/' + 1
     }

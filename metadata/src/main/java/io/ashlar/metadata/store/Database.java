@@ -20,12 +20,15 @@ import org.rocksdb.RocksObject;
 import org.rocksdb.Status;
 
 /**
- * An open RocksDB with its column families. The tables are small and the process shares a machine
- * with data: caches and memtables are bounded to a few MiB.
+ * An open RocksDB with its column families. Caches and memtables are limited to a few MiB, because
+ * the tables are small and the process may share its machine with a server.
  */
 final class Database implements AutoCloseable {
 
-    /** The column family that RocksDB always has: format, applied index, cluster row. */
+    /**
+     * The default column family. It holds the format, the applied index, the cluster row and the
+     * tables added after the first version.
+     */
     static final int DEFAULT = 0;
 
     private static final long CACHE_BYTES = 8L << 20;
@@ -38,7 +41,7 @@ final class Database implements AutoCloseable {
 
     private Database(Path directory) throws RocksDBException {
         Cache cache = own(new LRUCache(CACHE_BYTES));
-        // Whatever is made is looked for first, and is in no file.
+        // Every insert is preceded by a lookup of a key that is in no file.
         BloomFilter filter = own(new BloomFilter());
         ColumnFamilyOptions column =
                 own(new ColumnFamilyOptions())
@@ -51,8 +54,8 @@ final class Database implements AutoCloseable {
                 own(new DBOptions())
                         .setCreateIfMissing(true)
                         .setCreateMissingColumnFamilies(true)
-                        // Without a WAL, column families may only be flushed together: a
-                        // checkpoint must hold the rows of exactly the applied index.
+                        // Without a WAL, column families must be flushed together, so that a
+                        // checkpoint holds exactly the rows of the applied index.
                         .setAtomicFlush(true)
                         .setDbWriteBufferSize(ALL_MEMTABLES_BYTES)
                         .setMaxOpenFiles(256)
@@ -97,7 +100,7 @@ final class Database implements AutoCloseable {
                 corrupt ? ErrorCode.CORRUPT : ErrorCode.IO, what + ": " + e.getMessage(), e);
     }
 
-    /** Closes the handles before the database and the options after it, as RocksDB wants. */
+    /** Closes the handles, then the database, then the options, as RocksDB requires. */
     @Override
     public void close() {
         columns.forEach(ColumnFamilyHandle::close);

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** Keys as bytes, big-endian, so that they sort as their values do. */
+/** Encodes keys in big-endian order, so that they sort in the same order as their values. */
 final class Keys {
 
     private Keys() {}
@@ -27,7 +27,7 @@ final class Keys {
         return ByteBuffer.wrap(pair).getLong(Long.BYTES);
     }
 
-    /** What a key or row ends with. */
+    /** Returns the number in the last 8 bytes of a key or row. */
     static long last(byte[] bytes) {
         return ByteBuffer.wrap(bytes).getLong(bytes.length - Long.BYTES);
     }
@@ -36,7 +36,7 @@ final class Keys {
         return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
     }
 
-    /** The next in order behind a key. */
+    /** Returns the smallest key that is greater than this one. */
     static byte[] after(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }

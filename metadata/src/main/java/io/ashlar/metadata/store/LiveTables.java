@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 
 /**
- * The store that a peer works on. It is always rebuilt from the newest checkpoint, never reused: a
- * database that was open when the process died holds an unknown part of the log. Any thread may
- * read; a rebuild waits for readers and readers wait for it.
+ * The working copy of a metadata peer's tables. It is always rebuilt from the newest checkpoint and
+ * never reopened, because a database that was open during a crash holds an unknown part of the log.
+ * Any thread may read. Reads and rebuilds exclude each other.
  */
 public final class LiveTables implements AutoCloseable {
 
-    /** What helps a peer whose tables are damaged. */
+    /** The advice to an operator whose metadata peer has damaged tables. */
     public static final String REMEDY =
             "if a majority of the peers is healthy, start this one with an empty directory: it gets the"
                     + " tables from them";
@@ -36,16 +36,16 @@ public final class LiveTables implements AutoCloseable {
     private final ReadWriteLock gate = new ReentrantReadWriteLock();
     private Optional<Store> store = Optional.empty();
 
-    /** Tables that are not open yet, for somebody who looks at them once. */
+    /** Creates unopened tables without a damage listener, for one-time inspection. */
     public LiveTables(Path directory) {
         this(directory, _ -> {});
     }
 
     /**
-     * Tables that are not open yet.
+     * Creates unopened tables.
      *
-     * @param directory theirs alone; its content is deleted by a rebuild
-     * @param damage told when a file turns out to be damaged, by whoever reads it
+     * @param directory used only for these tables; a rebuild deletes its content
+     * @param damage called on the reading thread when a file turns out to be damaged
      */
     public LiveTables(Path directory, Consumer<StorageException> damage) {
         this.directory = directory;
@@ -53,9 +53,9 @@ public final class LiveTables implements AutoCloseable {
     }
 
     /**
-     * Replaces the tables by those of a checkpoint, or by empty ones.
+     * Replaces the tables with those of a checkpoint, or with empty ones.
      *
-     * @return the log entry up to which they hold the log
+     * @return the last log entry that they contain
      * @throws StorageException {@code CORRUPT} if a file of the checkpoint is damaged
      */
     public Applied rebuild(Optional<Path> checkpoint) {
@@ -91,7 +91,7 @@ public final class LiveTables implements AutoCloseable {
                 e);
     }
 
-    /** Table files never change, so they are shared with the checkpoint; the rest is copied. */
+    /** RocksDB's table files are immutable, so they are hard-linked. Other files are copied. */
     private void copy(Path checkpoint) throws IOException {
         for (Path file : files(checkpoint)) {
             String name = file.getFileName().toString();
@@ -120,7 +120,7 @@ public final class LiveTables implements AutoCloseable {
         return open(s -> s.read(reading));
     }
 
-    /** See {@link Store#apply}; for one thread. */
+    /** See {@link Store#apply}. Only one thread may call this. */
     public <T> T apply(Applied entry, Function<Tables, T> change) {
         return open(s -> s.apply(entry, change));
     }
@@ -128,8 +128,8 @@ public final class LiveTables implements AutoCloseable {
     /**
      * See {@link Store#checkpoint}.
      *
-     * @param entry recorded as applied in the checkpoint: the log's entries up to it that do not
-     *     change tables count too
+     * @param entry the entry that the checkpoint records as applied, which also covers entries that
+     *     did not change the tables
      */
     public void checkpoint(Applied entry, Path target) {
         open(s -> {
@@ -155,7 +155,8 @@ public final class LiveTables implements AutoCloseable {
                             new StorageException(
                                     ErrorCode.UNAVAILABLE, "the tables are not open")));
         } catch (StorageException e) {
-            // A row that is whole and cannot be read is the same on every peer.
+            // Only a RocksDB error means local damage. An intact row that cannot be decoded is the
+            // same on every peer.
             if (e.code() == ErrorCode.CORRUPT && e.getCause() instanceof RocksDBException) {
                 damage.accept(e);
             }
@@ -176,7 +177,7 @@ public final class LiveTables implements AutoCloseable {
         }
     }
 
-    /** Loads RocksDB, so that the first tables open sooner. */
+    /** Preloads RocksDB's native library, so that the tables open faster. */
     public static void link() {
         NativeLibrary.load();
     }

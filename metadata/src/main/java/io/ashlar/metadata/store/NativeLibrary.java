@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;
 
 /**
- * RocksDB's native code, loaded from a file that is gone as soon as it is. RocksDB would delete it
- * when the process ends, and leave 17 MB in the temporary directory whenever that is killed.
+ * Loads RocksDB's native library from a temporary file, and deletes the file immediately. RocksDB
+ * itself deletes it only at a normal exit, so every kill would leave 17 MB behind.
  */
 final class NativeLibrary {
 
@@ -19,7 +19,7 @@ final class NativeLibrary {
 
     private NativeLibrary() {}
 
-    /** Once for the process. */
+    /** Loads the library, once per process. */
     static synchronized void load() {
         if (loaded) {
             return;

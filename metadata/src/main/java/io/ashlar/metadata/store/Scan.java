@@ -9,8 +9,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
- * A walk over a range of keys. RocksDB is told where it ends: else it steps over all removed rows
- * behind it, such as old news, in search of one more.
+ * A scan of a key range with an upper bound. Without the bound, RocksDB would step over all
+ * tombstones after the range, such as those of old cluster events, to find the next row.
  */
 final class Scan implements AutoCloseable {
     private final byte[] from;
@@ -26,12 +26,15 @@ final class Scan implements AutoCloseable {
         bound.ifPresent(options::setIterateUpperBound);
     }
 
-    /** For the iterator, which is to be closed before this is. */
+    /** Returns the options for the iterator, which must be closed before this scan. */
     ReadOptions options() {
         return options;
     }
 
-    /** Visits rows until the visitor says false. Those of an unwritten batch know no bound. */
+    /**
+     * Visits rows while the visitor returns true. The bound is checked here too, because an
+     * uncommitted batch ignores it.
+     */
     void visit(RocksIterator rows, BiPredicate<byte[], byte[]> visitor) {
         for (rows.seek(from); rows.isValid(); rows.next()) {
             byte[] key = rows.key();

@@ -7,7 +7,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 
-/** The database as it stood when this was made. */
+/** A read-only RocksDB snapshot, taken when this object is created. */
 final class SnapshotBytes implements Bytes, AutoCloseable {
 
     private final Database database;

@@ -16,29 +16,29 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.RocksDBException;
 
 /**
- * The tables of one peer in a RocksDB. One thread writes; any thread reads, each read from one
- * point of the log. Not to be closed while either is under way.
+ * The tables of one metadata peer in RocksDB. One thread writes. Any thread may read, and each read
+ * sees the tables at one log index. The store must not be closed during a read or write.
  */
 public final class Store implements AutoCloseable {
 
-    /** Of tables without snapshots: every version reads it. */
+    /** The original format, which every version reads. */
     static final int FIRST_FORMAT = 1;
 
     /**
-     * Of tables that have, or had, snapshots. An earlier version would not see them, and end a
-     * volume without its snapshots, so it is to refuse these tables.
+     * The format of tables that have ever had snapshots, or other rows that the first version would
+     * lose. That version must refuse them: it could delete a volume and leave its snapshots behind.
      */
     static final int FORMAT = 2;
 
     static final byte[] FORMAT_KEY = Keys.text("format");
     private static final byte[] APPLIED_KEY = Keys.text("applied");
 
-    /** As {@link #APPLIED_KEY}, of the indexes: a version that does not know them leaves it. */
+    /** Like {@link #APPLIED_KEY}, for the indexes. A version without indexes does not update it. */
     private static final byte[] INDEXED_KEY = Keys.text("indexed");
 
     private final Database database;
 
-    // Replaced under this store's lock, together with the write that outdates them.
+    // Replaced under this store's lock, together with the write that invalidates them.
     private CachedTable<ServerId, ServerRow> servers = new CachedTable<>();
     private CachedTable<DeviceId, DeviceRow> devices = new CachedTable<>();
 
@@ -47,9 +47,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens the tables in a directory; makes empty ones where there are none.
+     * Opens the tables in a directory, or creates empty ones.
      *
-     * @throws StorageException {@code WRONG_VERSION} if another version wrote them, {@code CORRUPT}
+     * @throws StorageException {@code WRONG_VERSION} if they have a later format; {@code CORRUPT}
      *     or {@code IO} if they cannot be read
      */
     public static Store open(Path directory) {
@@ -81,12 +81,15 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** The entry up to which the tables hold the log. */
+    /** Returns the last log entry that was applied. */
     public Applied applied() {
         return entry(APPLIED_KEY);
     }
 
-    /** The entry up to which the indexes do; they are to be made anew if that is another one. */
+    /**
+     * Returns the last log entry that the indexes reflect. They must be rebuilt if it differs from
+     * {@link #applied}.
+     */
     public Applied indexed() {
         return entry(INDEXED_KEY);
     }
@@ -100,7 +103,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Reads the tables as they stand at one point of the log. */
+    /** Reads a consistent view of the tables. */
     public <T> T read(Function<TablesView, T> reading) {
         SnapshotBytes bytes;
         TablesView view;
@@ -117,10 +120,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /**
-     * Changes the tables as one entry of the log says: its rows and its index are written together
-     * or not at all.
-     */
+    /** Applies the changes of one log entry. Its rows and its index are written atomically. */
     public <T> T apply(Applied entry, Function<Tables, T> change) {
         try (BatchBytes bytes = new BatchBytes(database)) {
             T result = change.apply(new StoredTables(bytes));
@@ -149,9 +149,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Makes a copy of the tables as they stand, on stable storage.
+     * Writes a durable copy of the current tables.
      *
-     * @param directory must not exist; on the same file system
+     * @param directory must not exist, and must be on the same file system
      */
     public void checkpoint(Path directory) {
         try (Checkpoint checkpoint = Checkpoint.create(database.db())) {
@@ -162,9 +162,9 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Reads every table file through: a block that nobody asked for may have rotten.
+     * Verifies the checksums of all table files, to find damage in blocks that are never read.
      *
-     * @throws StorageException {@code CORRUPT} if one has
+     * @throws StorageException {@code CORRUPT} if a file is damaged
      */
     public void verify() {
         try {

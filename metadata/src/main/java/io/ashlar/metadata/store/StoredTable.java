@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** One table over bytes. */
+/** A typed table on top of key-value storage. */
 record StoredTable<K, V>(Column<K, V> column, Bytes bytes) implements Table<K, V> {
 
     @Override

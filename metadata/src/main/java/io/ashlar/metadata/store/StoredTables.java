@@ -35,7 +35,7 @@ import io.ashlar.metadata.table.Tables;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** All tables over bytes. */
+/** All mapping tables on top of key-value storage. */
 record StoredTables(
         Bytes bytes, Table<ServerId, ServerRow> servers, Table<DeviceId, DeviceRow> devices)
         implements Tables {

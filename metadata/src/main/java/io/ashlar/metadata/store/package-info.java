@@ -1,7 +1,9 @@
 /**
- * The tables in RocksDB, one column family each: the only importer of RocksDB. The log is their
- * write-ahead log: a batch holds the rows that an entry changed and the entry's index, nothing is
- * synced but a checkpoint, and after a restart the log is replayed from the newest one.
+ * Stores the mapping tables in RocksDB. No other package uses RocksDB.
+ *
+ * <p>The Raft log serves as the write-ahead log. Each write batch holds the rows that one entry
+ * changed, and that entry's index. Only checkpoints are synced, and after a restart the log is
+ * replayed from the newest one.
  */
 @NullMarked
 package io.ashlar.metadata.store;

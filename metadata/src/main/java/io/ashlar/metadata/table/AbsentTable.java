@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** A table that an implementation of {@link Tables} predates: empty, and not writable. */
+/** An empty, read-only table, for an implementation of {@link Tables} that predates the table. */
 final class AbsentTable<K, V> implements Table<K, V> {
     @Override
     public Optional<V> get(K key) {

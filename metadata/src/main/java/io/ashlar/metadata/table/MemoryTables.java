@@ -36,10 +36,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
-/** The tables in sorted maps, for one thread: the simulator, tests, and the model of the store. */
+/** The tables as sorted maps in memory, for the simulator and tests. Not thread-safe. */
 public final class MemoryTables implements Tables {
 
-    // By text: UUID compares signed, the store compares bytes.
+    // Compares unsigned, as the store's byte order does. UUID's own order is signed.
     private static final Comparator<UUID> UUIDS =
             (a, b) -> {
                 int high =
@@ -79,7 +79,7 @@ public final class MemoryTables implements Tables {
     private Tally tally = Tally.NOTHING;
     private ClusterRow cluster = ClusterRow.UNFORMED;
 
-    /** Makes empty tables of a cluster that is not formed yet. */
+    /** Creates the empty tables of a cluster that is not formed yet. */
     public MemoryTables() {}
 
     @Override

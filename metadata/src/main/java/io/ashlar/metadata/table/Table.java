@@ -1,10 +1,10 @@
 package io.ashlar.metadata.table;
 
 /**
- * A table as the applier sees it; reads see the writes before them.
+ * A writable table. Reads see all earlier writes.
  *
- * @param <K> key
- * @param <V> row
+ * @param <K> the key type
+ * @param <V> the row type
  */
 public interface Table<K, V> extends TableView<K, V> {
 

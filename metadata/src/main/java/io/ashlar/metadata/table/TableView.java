@@ -7,26 +7,26 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * A table as readers see it.
+ * A read-only table, sorted by key.
  *
- * @param <K> key
- * @param <V> row
+ * @param <K> the key type
+ * @param <V> the row type
  */
 public interface TableView<K, V> {
 
-    /** The row of a key. */
+    /** Returns the row with this key, if it exists. */
     Optional<V> get(K key);
 
     /** Visits all rows in the order of their keys. */
     void scan(BiConsumer<? super K, ? super V> visitor);
 
-    /** Visits the rows with keys from {@code first} to {@code last}, these included, in order. */
+    /** Visits the rows with keys from {@code first} to {@code last}, inclusive, in order. */
     void scan(K first, K last, BiConsumer<? super K, ? super V> visitor);
 
     /**
-     * The first rows with keys from {@code first} to {@code last}, these included, in order.
+     * Returns the first rows with keys from {@code first} to {@code last}, inclusive, in order.
      *
-     * @param most so many at most
+     * @param most the maximum number of rows
      */
     List<Map.Entry<K, V>> page(K first, K last, int most);
 

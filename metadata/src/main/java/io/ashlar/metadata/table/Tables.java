@@ -29,7 +29,7 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.UUID;
 
-/** The mapping tables while an event is applied to them. */
+/** The mapping tables in writable form, for applying an event. */
 public interface Tables extends TablesView {
 
     @Override
@@ -74,7 +74,7 @@ public interface Tables extends TablesView {
     @Override
     Table<SnapshotId, VolumeId> planned();
 
-    /** By default nothing that is written here is kept. */
+    /** The default implementation discards all writes. */
     @Override
     default Table<Long, EndedSnapshot> ended() {
         return new MemoryTables().ended();
@@ -101,10 +101,10 @@ public interface Tables extends TablesView {
     @Override
     Table<Long, NewsRow> news();
 
-    /** Replaces the range of the table news. */
+    /** Replaces the range of stored cluster events. */
     void putNewsRange(NewsRange range);
 
-    /** Replaces the counts. */
+    /** Replaces the counters. */
     void putTally(Tally tally);
 
     /** Replaces the cluster's row. */

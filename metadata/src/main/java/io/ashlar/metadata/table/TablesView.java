@@ -29,95 +29,95 @@ import io.ashlar.metadata.model.VolumeExtent;
 import io.ashlar.metadata.model.VolumeRow;
 import java.util.UUID;
 
-/** The mapping tables at one point of the log. */
+/** A read-only view of the mapping tables at one log index. */
 public interface TablesView {
 
-    /** Volume id to its row. */
+    /** Maps a volume id to its row. */
     TableView<VolumeId, VolumeRow> volumes();
 
-    /** Volume name to its id: an index over {@link #volumes()}. */
+    /** Maps a volume name to its id: an index over {@link #volumes()}. */
     TableView<String, VolumeId> names();
 
     /**
-     * Creation request to the volume, or the first snapshot, that it made, deleted ones included: a
-     * request acts once.
+     * Maps an idempotency key to the volume, or the first snapshot, that its request created. Rows
+     * remain after a deletion, so that a request takes effect only once.
      */
     TableView<UUID, VolumeId> requests();
 
-    /** Extent id to its row: the table mirrors. */
+    /** Maps an extent id to its row. This is the mirrors table. */
     TableView<ExtentId, ExtentRow> extents();
 
-    /** Mirror id to where it is. */
+    /** Maps a mirror id to its server and device. */
     TableView<MirrorId, LocationRow> locations();
 
-    /** Server id to its row. */
+    /** Maps a server id to its row. */
     TableView<ServerId, ServerRow> servers();
 
-    /** Device id to its row. */
+    /** Maps a device id to its row. */
     TableView<DeviceId, DeviceRow> devices();
 
-    /** Device id to what is placed there: a sum over {@link #locations()}. */
+    /** Maps a device id to the space allocated on it: a sum over {@link #locations()}. */
     TableView<DeviceId, Usage> usage();
 
-    /** What is placed on each device: an index over {@link #locations()}. */
+    /** The mirrors on each device: an index over {@link #locations()}. */
     TableView<DeviceMirror, VolumeExtent> placed();
 
     /**
-     * The volumes that each server coordinates, to the lease's epoch: an index over {@link
-     * #volumes()}.
+     * The volumes whose lease each server holds, with the epoch: an index over {@link #volumes()}.
      */
     TableView<ServerVolume, Long> held();
 
     /**
-     * Extents for which the planner or a coordinator may have something to do, to their volumes: an
-     * index over {@link #extents()}. One whose mirrors are all in sync and are to stay is missing
-     * here, whatever becomes of their servers. What a volume itself needs counts for its first
-     * extent.
+     * The extents that may need work from the leader or a coordinator, with their volumes: an index
+     * over {@link #extents()}. An extent whose mirrors are all in sync and not retiring is absent,
+     * even if its servers are down. Work for a whole volume is listed under its first extent.
      */
     TableView<ExtentId, VolumeId> unsettled();
 
-    /** The clones of each snapshot, to themselves: an index over {@link #volumes()}. */
+    /** The clones of each snapshot: an index over {@link #volumes()}. */
     TableView<SnapshotHeir, VolumeId> heirs();
 
-    /** Snapshots, those of a volume together. */
+    /** The snapshots, grouped by volume. */
     TableView<SnapshotKey, SnapshotRow> snapshots();
 
-    /** Snapshots that are not taken yet, to their volumes: an index over {@link #snapshots()}. */
+    /**
+     * The snapshots that are not taken yet, with their volumes: an index over {@link #snapshots()}.
+     */
     TableView<SnapshotId, VolumeId> planned();
 
     /**
-     * The snapshots that ended last, by their slot in a ring buffer. Peers may differ in it, and
-     * rows may be missing: by default all are.
+     * The most recently removed snapshots, by their slot in a ring buffer. It may differ between
+     * metadata peers, and rows may be missing. The default implementation is empty.
      */
     default TableView<Long, EndedSnapshot> ended() {
         return new AbsentTable<>();
     }
 
-    /** Schedule id to its row. */
+    /** Maps a schedule id to its row. */
     TableView<Long, ScheduleRow> schedules();
 
-    /** Job id to its row. */
+    /** Maps a job id to its row. */
     default TableView<Long, JobRow> jobs() {
         return new AbsentTable<>();
     }
 
-    /** Runner id to its row. */
+    /** Maps a runner id to its row. */
     default TableView<Long, RunnerRow> runners() {
         return new AbsentTable<>();
     }
 
-    /** Volume id to its last good backup. */
+    /** Maps a volume id to its last good backup. */
     default TableView<VolumeId, BackupRow> backups() {
         return new AbsentTable<>();
     }
 
-    /** Number to what has happened, the newest few. */
+    /** The most recent cluster events, by number. */
     TableView<Long, NewsRow> news();
 
-    /** Which rows {@link #news()} has. */
+    /** The range of event numbers in {@link #news()}. */
     NewsRange newsRange();
 
-    /** Counts over {@link #names()} and {@link #locations()}. */
+    /** The counters derived from {@link #names()} and {@link #locations()}. */
     Tally tally();
 
     /** The cluster's id and counters. */

@@ -1,6 +1,6 @@
 /**
- * The tables as sorted maps, for whoever reads, changes or keeps them; in memory, for tests and
- * plans.
+ * The interfaces for reading and writing the mapping tables as sorted maps, and an implementation
+ * in memory.
  */
 @NullMarked
 package io.ashlar.metadata.table;

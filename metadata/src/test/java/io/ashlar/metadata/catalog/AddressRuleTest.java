@@ -83,7 +83,7 @@ class AddressRuleTest {
         assertInstanceOf(Plan.Proposed.class, plan(ELSEWHERE, at(3, 1, "storage-1:10808")));
     }
 
-    /** Each comes in when the other's last session is over. */
+    /** Each can register once the other's previous session has expired. */
     @Test
     void twoServersMaySwapTheirAddresses() {
         catalog.submit(at(1, 2, "10.0.0.1:10808"));
@@ -100,7 +100,7 @@ class AddressRuleTest {
 
     @Test
     void aRegisteredServerMayKeepItsAddress() {
-        // Registered on loopback, as an earlier version let it.
+        // Registered with a loopback address, which an earlier version allowed.
         assertInstanceOf(Plan.Proposed.class, plan(ELSEWHERE, register(1, 2)));
     }
 }

@@ -29,7 +29,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What is written down for people, and how much of it. */
+/** Tests which cluster events are recorded, and the limits of their table. */
 class ChronicleTest {
 
     private long now = 1000;

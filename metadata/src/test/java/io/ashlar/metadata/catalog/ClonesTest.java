@@ -28,7 +28,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clones inherit stays as long as they need it, and no longer. */
+/** A parent snapshot is kept exactly as long as its clones need it. */
 class ClonesTest {
 
     private final Catalog catalog = Cluster.catalog(3);
@@ -179,7 +179,7 @@ class ClonesTest {
     @Test
     void aCloneIsServedByAServerThatHasSaidThatItKnowsClones() {
         VolumeRow test = cloned("db", "monday", "test");
-        catalog.submit(Cluster.register(2, 2)); // another process, not heard yet
+        catalog.submit(Cluster.register(2, 2)); // a new process, without a heartbeat yet
         Command acquire = new Command.AcquireLease(test.id(), holder(2, 2), false);
         assertEquals(ErrorCode.UNAVAILABLE, refused(acquire));
         catalog.ask(new Query.Heartbeat(server(2), 2, ABLE));

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-/** Commands of a small cluster, with ids that follow from small numbers. */
+/** Builds commands for a small test cluster, with ids derived from small numbers. */
 public final class Cluster {
 
     public static final ClusterId ID = new ClusterId(new UUID(7, 7));
     public static final long GIB = 1L << 30;
 
-    /** Of a server that runs this version. */
+    /** The report of a server that runs this version. */
     public static final ServerReport ABLE = ServerReport.NONE.withAbilities(ServerReport.ABILITIES);
 
     private Cluster() {}
@@ -73,12 +73,12 @@ public final class Cluster {
         return catalog;
     }
 
-    /** What all servers say that run this version. */
+    /** Returns a report of this version for every server. */
     public static Map<ServerId, ServerReport> able(TablesView tables) {
         return tables.servers().rows().stream().collect(toMap(ServerRow::id, _ -> ABLE));
     }
 
-    /** Where a snapshot lies that was cut at the same seq in all extents. */
+    /** Returns snapshot points with the same sequence number in all extents. */
     public static List<ExtentCut> cuts(VolumeRow volume, long epoch, long seq) {
         return volume.extents().stream().map(id -> new ExtentCut(id, epoch, seq)).toList();
     }

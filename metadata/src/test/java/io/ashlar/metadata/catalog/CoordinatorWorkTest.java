@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A volume whose coordinator on server 1 took out the mirror of server 2. */
+/** Tests the choice of a coordinator, for a volume whose mirror on server 2 is out of sync. */
 class CoordinatorWorkTest {
 
     private static final VolumeId VOLUME = new VolumeId(1);
@@ -84,7 +84,7 @@ class CoordinatorWorkTest {
         assertEquals(List.of(), neglected(server(1)));
     }
 
-    /** Else every idle volume with a mirror there is taken over again every two seconds. */
+    /** Otherwise every idle volume with a mirror there would be taken over every two seconds. */
     @Test
     void thereIsNothingToDoWhileTheMirrorsDeviceHasFailed() {
         catalog.submit(new Command.ReleaseLease(VOLUME, holder(1, 1), 1));

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Counts the rows that readers look at. */
+/** Wraps tables, and counts the rows that are read. */
 final class CountedTables {
 
     private final TablesView tables;
@@ -21,7 +21,7 @@ final class CountedTables {
         this.tables = tables;
     }
 
-    /** How many since the last call. */
+    /** Returns the number of rows read since the last call. */
     long rows() {
         long counted = rows;
         rows = 0;

@@ -30,7 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 
-/** Draws commands that are often, not always, sensible for the tables as they stand. */
+/** Generates random commands, most of which are valid for the current tables. */
 public final class Drawn {
 
     private static final int SERVERS = 5;
@@ -50,7 +50,7 @@ public final class Drawn {
         apply(new Event.ClusterFormed(Cluster.ID));
     }
 
-    /** Runs so many commands; the events that were applied. */
+    /** Runs random commands, and returns the events that were applied. */
     public static List<Event> run(MemoryTables tables, long seed, int commands) {
         Drawn drawn = new Drawn(tables, seed);
         for (int i = 0; i < commands; i++) {
@@ -59,7 +59,7 @@ public final class Drawn {
         return List.copyOf(drawn.log);
     }
 
-    /** Draws a command, plans and applies it. */
+    /** Generates, plans and applies one command. */
     public void step() {
         plan().ifPresent(this::apply);
     }
@@ -72,7 +72,7 @@ public final class Drawn {
         log.add(event);
     }
 
-    /** Draws a command and plans it. */
+    /** Generates and plans one command. */
     public Optional<Event> plan() {
         GroupState group =
                 new GroupState(
@@ -87,7 +87,7 @@ public final class Drawn {
         };
     }
 
-    /** From 0 to below the bound. */
+    /** Returns a random number from 0 to {@code bound}, exclusive. */
     public int upTo(int bound) {
         return random.nextInt(bound);
     }
@@ -199,7 +199,7 @@ public final class Drawn {
                 : new Command.FireSchedule(schedule.get().id(), upTo(1000), upTo(1000) * 1000L);
     }
 
-    /** What the coordinator of a volume does next for a snapshot of a group. */
+    /** Returns the coordinator's next command for a snapshot in a group. */
     private Command advanced(SnapshotRow snapshot) {
         SnapshotGroup.Stage stage =
                 snapshot.group().map(SnapshotGroup::stage).orElse(SnapshotGroup.Stage.PLANNED);
@@ -225,7 +225,7 @@ public final class Drawn {
                 volume.id(), snapshot.id(), epoch, Cluster.cuts(volume, epoch, 1 + upTo(1000)));
     }
 
-    /** What the leader's planner wants, some of it; years may pass between two looks. */
+    /** Returns a command from the repair planner. Years may pass between two passes. */
     private Command planned(int n, long nonce) {
         now += upTo(4) * ClusterSettings.DEFAULT.repairAfter().toNanos() / 2;
         return one(repairs.due(tables, now))

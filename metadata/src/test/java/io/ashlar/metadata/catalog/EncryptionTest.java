@@ -22,7 +22,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may make and coordinate encrypted volumes. */
+/** Tests when an encrypted volume can be created, and which servers may coordinate it. */
 class EncryptionTest {
 
     private static final MasterId OLD = new MasterId("2026", "0123456789abcdef");

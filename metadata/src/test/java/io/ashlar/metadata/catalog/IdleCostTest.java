@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a group does again and again costs the same however many volumes there are. */
+/** The cost of the leader's periodic work does not depend on the number of volumes. */
 class IdleCostTest {
 
     private static final int SERVERS = 3;
@@ -28,7 +28,7 @@ class IdleCostTest {
 
     private final Repairs repairs = new Repairs();
 
-    /** A third of the volumes is coordinated. */
+    /** A third of the volumes have a coordinator. */
     private static Catalog with(int volumes) {
         Catalog catalog = catalog(SERVERS);
         for (int n = 1; n <= volumes; n++) {
@@ -42,7 +42,7 @@ class IdleCostTest {
         return catalog;
     }
 
-    /** How many rows servers and the leader look at in a second. */
+    /** Returns the number of rows that the servers' queries and the leader read in one second. */
     private long rows(Catalog catalog) {
         CountedTables tables = new CountedTables(catalog.tables());
         for (int n = 1; n <= SERVERS; n++) {

@@ -43,7 +43,7 @@ class JobLawsTest {
     private final MemoryTables tables = new MemoryTables();
     private final List<Event> inFlight = new ArrayList<>();
 
-    /** Every run that a runner was ever told of, as it saw the job. */
+    /** Every run that was ever assigned to a runner, with the job as that runner saw it. */
     private final List<JobRow> runs = new ArrayList<>();
 
     private final Set<Long> frozen = new HashSet<>();
@@ -217,7 +217,7 @@ class JobLawsTest {
         }
         List<JobRow> jobs = tables.jobs().rows();
         jobs.forEach(job -> assertTrue(jobs.stream().noneMatch(job::excludes)));
-        // An import checks that jobs, runners, backups and volumes name each other.
+        // An import checks the references between jobs, runners, backups and volumes.
         MemoryTables copy = new MemoryTables();
         rows().forEach(row -> TableCopy.put(copy, row));
         TableCopy.complete(copy);

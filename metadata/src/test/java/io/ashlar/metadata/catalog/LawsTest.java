@@ -35,7 +35,7 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What holds for every sequence of commands; thousands of drawn ones per seed. */
+/** Checks invariants of the catalog over thousands of random commands per seed. */
 class LawsTest {
 
     private static final int COMMANDS = 2500;
@@ -262,7 +262,7 @@ class LawsTest {
         Same.assertSame(tables, replayed);
     }
 
-    /** A request that comes twice at once has one effect, and a name one volume. */
+    /** A duplicated request takes effect once, and a name belongs to one volume. */
     private static boolean isFree(TablesView tables, Event.VolumeCreated e) {
         return tables.names().get(e.volume().name()).isEmpty()
                 && tables.requests().get(e.request()).isEmpty()
@@ -277,7 +277,7 @@ class LawsTest {
         List<Event> planned = new ArrayList<>();
         int late = 0;
         for (int i = 0; i < COMMANDS; i++) {
-            // As two leaders' clients would: some events are applied long after they were planned.
+            // Simulates a leader change: some events are applied long after they were planned.
             drawn.plan().ifPresent(planned::add);
             if (!planned.isEmpty() && drawn.upTo(3) > 0) {
                 int which = drawn.upTo(planned.size());

@@ -26,10 +26,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** A leader without a log, its servers, and volumes "v0", ... with snapshots "s0", ... */
+/** A fixture: a leader without a log, its servers, and many volumes with many snapshots. */
 final class ManySnapshots {
 
-    /** Where the tables are. */
+    /** The storage behind the tables. */
     interface Storage {
         <T> T read(Function<TablesView, T> reading);
 
@@ -105,7 +105,7 @@ final class ManySnapshots {
         return ((Outcome.Applied) outcome).answer();
     }
 
-    /** Deletes a snapshot; the answers to the servers whose notice has changed by it. */
+    /** Deletes a snapshot, and returns the answers to the servers whose notice changed. */
     Map<ServerId, Answer.MirrorsOn> delete(String volume, String name) {
         submit(new Command.DeleteSnapshot(volume, name));
         Agenda before = agenda;
@@ -125,7 +125,7 @@ final class ManySnapshots {
         return answers;
     }
 
-    /** Through the codec, as a server gets it. */
+    /** Runs a query, and passes the answer through the codec, as a server would receive it. */
     Answer.MirrorsOn ask(Query.ListMirrors query) {
         Answer answer = storage.read(view -> Reader.answer(view, group, query));
         Reply reply =

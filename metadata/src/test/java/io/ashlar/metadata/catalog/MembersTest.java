@@ -104,8 +104,8 @@ class MembersTest {
     }
 
     /**
-     * Every client that comes and writes begins an epoch. Whatever is joined, a mirror that comes
-     * back is never taken to share more than it does, and seldom much less.
+     * Every client that attaches and writes starts an epoch. After any merging of epochs, a
+     * returning mirror is never assumed to have more data than it does, and rarely much less.
      */
     @Test
     void theHistoryHasABoundAndNeverClaimsTooMuch() {

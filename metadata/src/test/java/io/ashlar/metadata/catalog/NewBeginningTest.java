@@ -9,7 +9,7 @@ import io.ashlar.metadata.model.Counters;
 import io.ashlar.metadata.model.TableRow;
 import org.junit.jupiter.api.Test;
 
-/** A group that begins with older tables does not have devices delete what is newer. */
+/** A group that starts from older tables does not make devices delete newer data. */
 class NewBeginningTest {
 
     private static ClusterRow anew(ClusterRow row) {

@@ -31,7 +31,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Mirror n is on server n; server 2 coordinates, and mirror 1 alone is in sync. */
+/** Tests overrides. Mirror n is on server n, server 2 coordinates, and only mirror 1 is in sync. */
 class OverrideTest {
 
     private static final VolumeId VOLUME = new VolumeId(1);

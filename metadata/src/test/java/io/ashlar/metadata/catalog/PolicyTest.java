@@ -26,7 +26,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A volume of two mirrors on three servers, which server 1 coordinates. */
+/** Tests policy changes, on a volume with two mirrors on three servers. Server 1 coordinates it. */
 class PolicyTest {
 
     private static final VolumeLimits LIMITS =
@@ -106,7 +106,7 @@ class PolicyTest {
         assertEquals(2, extent().retiring().size());
     }
 
-    /** A new leader has heard of no peer, and one that is dead says nothing. */
+    /** A new leader knows no peer's feature level, and a dead peer never reports one. */
     @Test
     void aSilentPeerDoesNotBlockAFeatureLevelAlreadyInUse() {
         GroupState silent =

@@ -61,7 +61,7 @@ class PublicationTest {
         assertEquals(3, publications(publish("a", false)).rows().getFirst().number());
     }
 
-    /** A controller that was frozen means a publication of long ago. */
+    /** A CSI controller that was paused may refer to an old publication. */
     @Test
     void onlyThePublicationThatIsMeantEnds() {
         long first = publications(publish("a", false)).rows().getFirst().number();

@@ -28,7 +28,7 @@ class ReachabilityTest {
 
     private Catalog catalog = catalog(4);
 
-    /** A heartbeat of a server that does not reach the first process of these. */
+    /** Sends a heartbeat from a server that cannot reach the first process of these servers. */
     private Answer.Heard misses(int from, Integer... to) {
         List<ServerReport.Unreached> unreached =
                 Stream.of(to)
@@ -71,7 +71,7 @@ class ReachabilityTest {
         catalog = catalog(2);
         misses(2, 1);
         assertEquals(Set.of(server(1)), cutOff());
-        // Neither reaches the other: one of them still takes volumes of one mirror.
+        // Neither reaches the other, but one of them still accepts volumes with one mirror.
         misses(1, 2);
         assertEquals(1, cutOff().size());
         assertInstanceOf(Answer.Volume.class, catalog.submit(createVolume("one", GIB, 1)));
@@ -115,7 +115,7 @@ class ReachabilityTest {
         return status.problems().stream().map(Problem::subject).toList();
     }
 
-    /** Behind a firewall it reaches nobody, either: the others are well. */
+    /** A server behind a firewall cannot reach the others either, although they are healthy. */
     @Test
     void onlyTheOneThatIsCutOffIsNamed() {
         misses(1, 4);

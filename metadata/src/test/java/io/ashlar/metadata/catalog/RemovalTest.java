@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Servers and devices that will not return. */
+/** Tests the permanent removal of servers and devices. */
 class RemovalTest {
 
     private final Catalog catalog = catalog(3);
@@ -135,7 +135,7 @@ class RemovalTest {
                         Plan.Answered.class, Planner.plan(catalog.tables(), mixed, remove));
         String message = ((Answer.Rejected) plan.answer()).message();
         assertTrue(message.endsWith("m2@h2:1, m3@h3:1"), message);
-        // What all peers know is written as ever.
+        // Events that all peers support are still written.
         assertInstanceOf(
                 Plan.Proposed.class,
                 Planner.plan(catalog.tables(), mixed, createVolume("db", GIB, 2)));

@@ -24,7 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A volume of two mirrors on servers 1 and 2 of three; server 1 coordinates it. */
+/** Tests repairs, on a volume with mirrors on servers 1 and 2 of three. Server 1 coordinates it. */
 class RepairsTest {
 
     private static final long GRACE = ClusterSettings.DEFAULT.repairAfter().toNanos();
@@ -46,7 +46,7 @@ class RepairsTest {
         assertEquals(0, look(0));
     }
 
-    /** Carries out what is due; how much it was. */
+    /** Submits the due commands, and returns their number. */
     private int look(long now) {
         List<Command> due = repairs.due(catalog.tables(), now);
         due.forEach(command -> assertEquals(new Answer.Done(), catalog.submit(command)));
@@ -184,7 +184,7 @@ class RepairsTest {
         assertEquals(List.of(A, B, NEW), row().mirrors());
     }
 
-    /** While one member is left, it is all that an operator could go on from without that (P6). */
+    /** If the last in-sync mirror is lost too, an override needs this one (P6). */
     @Test
     void theMirrorThatWasInSyncOnceOutlivesUnfinishedCopies() {
         catalog.submit(register(4, 1));

@@ -23,7 +23,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the tables make of flushed positions and rolled-back mirrors. */
+/** Tests how the tables record flushed positions and rolled-back mirrors. */
 final class RollbacksTest {
     private final Catalog catalog = Cluster.catalog(2);
     private final VolumeView created =

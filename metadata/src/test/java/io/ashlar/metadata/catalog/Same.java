@@ -38,7 +38,7 @@ public final class Same {
         assertEquals(expected.cluster(), actual.cluster());
     }
 
-    /** As text, so that the order counts. */
+    /** Formats the rows as text, so that the comparison includes their order. */
     private static <K, V> String rows(TableView<K, V> table) {
         Map<K, V> rows = new LinkedHashMap<>();
         table.scan(rows::put);

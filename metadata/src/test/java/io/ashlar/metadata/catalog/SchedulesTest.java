@@ -38,7 +38,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a leader plans for schedules of snapshots, and what becomes of it. */
+/** Tests how the leader runs snapshot schedules. */
 class SchedulesTest {
 
     private static final Period HOUR = Period.parse("1h");
@@ -72,7 +72,7 @@ class SchedulesTest {
         return assertInstanceOf(Answer.Rejected.class, catalog.submit(command));
     }
 
-    /** The leader looks at this time, again and again until nothing is due, and all is taken. */
+    /** Runs the scheduler at this time until nothing is due, and takes all planned snapshots. */
     private void pass(String time) {
         long now = Instant.parse(time).toEpochMilli();
         List<Command> due = look(now);
@@ -137,7 +137,7 @@ class SchedulesTest {
                 new Command.PlanSnapshots(
                         new UUID(1, 1), List.of(new Command.WantedSnapshot("data", "mine")), 0));
         takeAll();
-        pass("2026-12-23T13:50:00Z"); // at once, so that one sees that it works
+        pass("2026-12-23T13:50:00Z"); // the first snapshot is immediate
         pass("2026-12-23T13:59:59Z");
         pass("2026-12-23T14:00:00.200Z");
         pass("2026-12-23T14:30:00Z");
@@ -155,7 +155,7 @@ class SchedulesTest {
     void missedPeriodsCauseOneSnapshot() {
         scheduled("data", 9);
         pass("2026-12-23T13:00:00Z");
-        leader = new Schedules(); // of another peer, days later
+        leader = new Schedules(); // a new leader, days later
         pass("2026-12-26T08:20:00Z");
         pass("2026-12-26T08:21:00Z");
         pass("2026-12-26T09:00:00Z");
@@ -172,7 +172,7 @@ class SchedulesTest {
         scheduled("data", 9);
         pass("2031-01-01T00:00:00Z");
         pass("2026-12-23T13:00:00Z");
-        pass("2026-12-23T12:59:59Z"); // that of the next leader is a bit late
+        pass("2026-12-23T12:59:59Z"); // the next leader's clock is slightly behind
         pass("2026-12-23T14:00:00Z");
         assertEquals(3, names("data").size());
     }
@@ -236,7 +236,7 @@ class SchedulesTest {
         assertEquals(List.of(), failing());
     }
 
-    /** Volumes whose schedules the status names. */
+    /** Returns the volumes whose schedules the status reports as failing. */
     private List<String> failing() {
         Answer answer = catalog.ask(new Query.ShowStatus());
         return assertInstanceOf(Answer.Status.class, answer).problems().stream()
@@ -263,7 +263,7 @@ class SchedulesTest {
         assertEquals(List.of(), look(noon + 62_000));
     }
 
-    /** A command that was interrupted cannot take its plan back. */
+    /** An interrupted command cannot cancel the snapshot that it planned. */
     @Test
     void oneThatWasAskedForByHandIsNotTakenDaysLater() {
         catalog.submit(
@@ -295,7 +295,7 @@ class SchedulesTest {
         assertEquals(
                 List.of("SNAPSHOT_GAVE_WAY data@auto-2026-12-23T12-00-00Z-1h: /disk/1 of server-1"),
                 news());
-        pass("2026-12-23T13:11:20Z"); // its space is on its way back
+        pass("2026-12-23T13:11:20Z"); // the space is still being reclaimed
         assertEquals(2, names("data").size());
         pass("2026-12-23T13:12:00Z");
         pass("2026-12-23T13:13:00Z");

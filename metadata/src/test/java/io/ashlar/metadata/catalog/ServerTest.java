@@ -142,7 +142,7 @@ class ServerTest {
         assertEquals(1, status.volumes());
         assertEquals(2, status.servers());
         assertEquals(1, status.serversAlive());
-        // Nobody has written since, so the set of its mirrors still has both.
+        // There was no write since, so both mirrors are still in the in-sync set.
         assertEquals(1, status.extentsBelowPolicy());
         assertEquals(1, status.volumesDegraded());
     }

@@ -30,7 +30,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What one snapshot costs the leader does not depend on the snapshots of other volumes. */
+/** The leader's cost for one snapshot does not depend on the snapshots of other volumes. */
 class SnapshotCostTest {
 
     private static final class Counted implements ManySnapshots.Storage {
@@ -137,7 +137,7 @@ class SnapshotCostTest {
             assertEquals(Optional.empty(), EndedSnapshots.since(tables, count));
         }
 
-        // An earlier version counts one, and leaves the slot with its row of the last round.
+        // An earlier version counts a deletion, but leaves the old row in its slot.
         tables.putCluster(tables.cluster().withSnapshotsEnded(1));
         EndedSnapshots.add(tables, keys.getFirst());
         assertEquals(Optional.empty(), EndedSnapshots.since(tables, all));

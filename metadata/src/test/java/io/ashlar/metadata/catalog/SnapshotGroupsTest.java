@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots of several volumes at one instant. */
+/** Tests snapshots of several volumes at the same instant. */
 class SnapshotGroupsTest {
 
     private final Catalog catalog =
@@ -90,7 +90,7 @@ class SnapshotGroupsTest {
                 snapshot.volume(), snapshot.id(), volume(snapshot).lease().epoch(), stage);
     }
 
-    /** How far those of the group are after a coordinator has gone on. */
+    /** Advances one snapshot, and returns the stages of its group. */
     private List<Stage> advanced(SnapshotRow snapshot, Stage stage) {
         return stages(catalog.submit(advance(snapshot, stage)));
     }
@@ -159,7 +159,7 @@ class SnapshotGroupsTest {
         assertEquals(ErrorCode.CONFLICT, refused(cut(data)));
         assertEquals(ErrorCode.CONFLICT, refused(advance(log, Stage.HOLDING)), "never ready");
         advanced(data, Stage.HOLDING);
-        acquire(2, "data"); // its writes went on after the first had held them
+        acquire(2, "data"); // writes resumed after the first coordinator held them
         assertEquals(ErrorCode.CONFLICT, refused(cut(data)));
         assertEquals(ErrorCode.CONFLICT, refused(advance(data, Stage.READY)));
         assertEquals(ErrorCode.CONFLICT, refused(advance(data, Stage.HOLDING)));

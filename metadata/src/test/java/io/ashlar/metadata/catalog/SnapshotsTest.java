@@ -78,7 +78,7 @@ class SnapshotsTest {
         return view(catalog.ask(new Query.ShowVolume(volume))).snapshots();
     }
 
-    /** Has server n coordinate a volume; the epoch. */
+    /** Grants a volume's lease to server n, and returns the epoch. */
     private long acquire(int n, String volume) {
         Command acquire = new Command.AcquireLease(volume(volume).id(), holder(n, 1), true);
         return assertInstanceOf(Answer.LeaseGranted.class, catalog.submit(acquire)).epoch();
@@ -132,7 +132,7 @@ class SnapshotsTest {
         return assertInstanceOf(Answer.Snapshots.class, answer).snapshots();
     }
 
-    /** Also where a group of an earlier version gives all whenever it is asked. */
+    /** This also holds if a leader of an earlier version ignores the paging. */
     @Test
     void comeOnceWithTheirPages() {
         SnapshotRow one = planned(1, "db@monday").getFirst();
@@ -210,7 +210,7 @@ class SnapshotsTest {
         catalog.submit(new Command.ExpireServer(server(2), 1));
         planned(1, "db@monday");
 
-        catalog.submit(register(2, 2)); // another process, not heard yet
+        catalog.submit(register(2, 2)); // a new process, without a heartbeat yet
         assertEquals(ErrorCode.UNAVAILABLE, refused(plan(2, "db@tuesday")).code());
         catalog.ask(new Query.Heartbeat(server(2), 2, ABLE));
         planned(2, "db@tuesday");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables come back from the list of their rows, and only from a whole one. */
+/** Tables can be rebuilt from the list of their rows, but only from a complete list. */
 class TableCopyTest {
 
     private static List<TableRow> copied(TablesView tables) {

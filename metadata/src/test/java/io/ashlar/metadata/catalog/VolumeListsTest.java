@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Lists of more volumes than one answer has. */
+/** Tests lists of volumes that span several pages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class VolumeListsTest {
 
@@ -40,7 +40,7 @@ class VolumeListsTest {
     void make() {
         for (int i = 0; i < VOLUMES; i++) {
             String name = (i % 3 == 0 ? "db-" : "web-") + i;
-            // Those of two mirrors are whole as long as their two servers are.
+            // Volumes with two mirrors stay healthy while their two servers are up.
             catalog.submit(createVolume(name, 1 << 20, i % 10 == 0 ? 3 : 2));
         }
         catalog.submit(new Command.ExpireServer(server(3), 1));

@@ -43,9 +43,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The files {@code golden/1/*.hex} hold one sample a line, as the version wrote it that had it
- * first. Lines are only ever added, at the end: every later version must read them all, and write
- * them so.
+ * Checks the encodings against {@code golden/1/*.hex}. Each line is one sample, as written by the
+ * first version that had it. Lines are only ever appended, and every later version must read and
+ * write them unchanged.
  */
 class GoldenTest {
 
@@ -124,7 +124,7 @@ class GoldenTest {
         assertEquals(ErrorCode.WRONG_VERSION, e.code());
     }
 
-    /** An earlier version knows how a volume is made, but no limits and no keys: it is to halt. */
+    /** An earlier version knows volume creation, but not limits or keys, so it must halt. */
     @Test
     void whatAnEarlierVersionKnowsInPartItDoesNotRead() {
         Catalog catalog = Cluster.catalog(3);

@@ -71,7 +71,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 
-/** At least one of everything that is encoded, with every field set to something of its own. */
+/** At least one sample of every encoded type, with a distinct value in every field. */
 final class Samples {
 
     private static final UUID UUID_1 = new UUID(0x0102030405060708L, 0x8910111213141516L);

@@ -16,7 +16,7 @@ class NativeLibraryTest {
 
     @TempDir private Path temporary;
 
-    /** Another process, with mounts of its own. */
+    /** Runs in a separate process with its own mounts. */
     static final class Loader {
 
         private Loader() {}

@@ -41,7 +41,7 @@ import org.rocksdb.RocksDBException;
 class StoreTest {
 
     private static void apply(LiveTables tables, long index, Event event) {
-        // Through the bytes, as the log carries it.
+        // Encode and decode the event, as the log does.
         byte[] bytes = EventCodec.toBytes(new Stamped(event, 1 + index));
         List<Stamped> decoded = BatchCodec.events(ByteBuffer.wrap(bytes));
         tables.apply(new Applied(1, index), t -> Chronicle.apply(t, decoded));
@@ -138,7 +138,7 @@ class StoreTest {
                 || (event instanceof Event.VolumeConfigured e && e.next().limits().any());
     }
 
-    /** What they have besides, the first version would refuse. */
+    /** Tables with newer features have a format that the first version refuses. */
     @Test
     void tablesAreThoseOfTheFirstVersionUntilTheyHaveMore(@TempDir Path directory)
             throws RocksDBException {

@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps what clones inherit: a snapshot that is deleted, or whose volume is, loses its name only,
- * and goes when its last heir has. With the last snapshot of a deleted volume goes the volume.
+ * Maintains the reference counts of parent snapshots. A deleted snapshot that clones still refer to
+ * is only marked as deleted, and is removed with its last reference. A deleted volume is removed
+ * with its last snapshot.
  */
 final class CloneReferences {
 
     private CloneReferences() {}
 
-    /** Whether there is such an origin to inherit from. */
+    /** Whether the parent snapshot is taken and not deleted. */
     static boolean canClone(TablesView tables, Origin origin) {
         return tables.snapshots()
                 .get(origin.key())
@@ -30,7 +31,7 @@ final class CloneReferences {
                 .isPresent();
     }
 
-    /** There is one heir more. */
+    /** Adds a reference to the parent snapshot, if there is one. */
     static void acquire(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().get(from.key()).orElseThrow();
@@ -38,7 +39,7 @@ final class CloneReferences {
         });
     }
 
-    /** There is one heir less. */
+    /** Drops a reference to the parent snapshot, if there is one. */
     static void release(Tables tables, Optional<Origin> origin) {
         origin.ifPresent(from -> {
             SnapshotRow row = tables.snapshots().get(from.key()).orElseThrow();
@@ -51,8 +52,8 @@ final class CloneReferences {
     }
 
     /**
-     * A snapshot is deleted: it goes, or stays for its heirs. With one that is not taken go the
-     * others of its group.
+     * Deletes a snapshot, but keeps its row while clones refer to it. Deleting a planned snapshot
+     * deletes its whole group.
      */
     static void delete(Tables tables, SnapshotRow row) {
         for (SnapshotRow each : SnapshotGroups.withGroup(tables, row)) {
@@ -74,7 +75,7 @@ final class CloneReferences {
         }
     }
 
-    /** A volume is deleted, and its snapshots are: it goes, or stays for their heirs. */
+    /** Deletes a volume and its snapshots, but keeps its row while clones refer to one of them. */
     static void delete(Tables tables, VolumeRow volume) {
         tables.names().remove(volume.name());
         ScheduleChanges.forget(tables, volume.id());
@@ -83,7 +84,7 @@ final class CloneReferences {
         snapshots.forEach(row -> delete(tables, row));
         VolumeRow now = volume.asDeleted().withOrigin(Optional.empty());
         tables.volumes().put(volume.id(), now);
-        release(tables, volume.origin()); // its snapshots have it themselves
+        release(tables, volume.origin()); // its snapshots hold their own references
         removeIfUnused(tables, now);
     }
 

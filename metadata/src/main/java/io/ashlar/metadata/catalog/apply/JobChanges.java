@@ -18,9 +18,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Applies the events of jobs and runners. A job has snapshots only while it is running, and is
- * running only while its runner has a row that names it: every event that ends one of the three
- * ends the others in the same step.
+ * Applies the events of jobs and runners. A job has snapshots only while it is running, and it is
+ * running only while its runner's row refers to it. An event that ends one of these three ends the
+ * others atomically.
  */
 final class JobChanges {
     private JobChanges() {}
@@ -38,7 +38,7 @@ final class JobChanges {
         if (isNew) {
             tables.putCluster(tables.cluster().withNext(e.expected().afterSnapshots(1)));
         } else {
-            // The new settings may be the remedy, so a failed job does not wait for its retry.
+            // The new settings may fix the error, so a failed job does not wait for its retry.
             JobState state = before.orElseThrow().state();
             job = job.with(state.failures() > 0 ? state.request() : state);
         }
@@ -129,7 +129,7 @@ final class JobChanges {
                 });
     }
 
-    /** A volume is being deleted. A job ends with its last volume. */
+    /** Removes a deleted volume from all jobs. A job is removed with its last volume. */
     static void forget(Tables tables, VolumeId volume) {
         tables.backups().remove(volume);
         for (JobRow job : tables.jobs().rows()) {
@@ -159,7 +159,7 @@ final class JobChanges {
         tables.jobs().remove(job.id());
     }
 
-    /** Frees the snapshots and the runner of a run. */
+    /** Deletes the snapshots of a run, and frees its runner. */
     private static void release(Tables tables, JobRow job) {
         job.volumes().forEach(volume -> deleteSnapshots(tables, job.id(), volume));
         tables.runners()

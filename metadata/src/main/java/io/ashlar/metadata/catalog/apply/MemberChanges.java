@@ -37,7 +37,7 @@ final class MemberChanges {
         ExtentRow row = found.get();
         VolumeRow volume = tables.volumes().get(row.volume()).orElseThrow();
         long leaseEpoch = volume.lease().epoch();
-        // Epoch 0 was granted to nobody.
+        // Epoch 0 is never granted.
         if (leaseEpoch == 0
                 || change.epoch() != leaseEpoch
                 || change.setVersion() != row.setVersion()) {
@@ -58,10 +58,12 @@ final class MemberChanges {
         if (a.keep().isEmpty() || !row.inSync().containsAll(a.keep())) {
             return Optional.empty();
         }
-        // Entries at or above the new first seq describe records that were rolled back (H11).
+        // Entries at or above the new first sequence number describe records that were rolled back
+        // (H11).
         List<EpochStart> history = new ArrayList<>(row.history());
         history.removeIf(h -> h.firstSeq() >= a.firstSeq());
-        // An epoch begins once: beginning it again would reuse its (epoch, seq) pairs (H13).
+        // An epoch is activated only once. A second activation would reuse its (epoch, seq) pairs
+        // (H13).
         if (!history.isEmpty() && history.getLast().epoch() >= a.epoch()) {
             return Optional.empty();
         }
@@ -79,11 +81,13 @@ final class MemberChanges {
     }
 
     /**
-     * Keeps the history short: mirrors and their devices keep it too. Two neighbours become one
-     * with the number of the later and the beginning of the earlier, so that whoever left in the
-     * earlier is taken to share nothing of it and copies a little more, never too little. While all
-     * mirrors are in sync nobody needs the oldest; else the two are joined of which the earlier
-     * wrote least.
+     * Bounds the epoch history, which mirrors also store. Two adjacent entries are merged into one
+     * with the later epoch and the earlier first sequence number. A mirror that left during the
+     * earlier epoch is then assumed to have none of it, so its resync copies a little more, and
+     * never too little.
+     *
+     * <p>If all mirrors are in sync, none needs the oldest entries, and those are merged. Otherwise
+     * the epoch with the fewest writes is merged into its successor.
      */
     private static void mergeOldEpochs(List<EpochStart> history, boolean allInSync) {
         int most = allInSync ? ExtentRow.MOST_EPOCHS / 8 : ExtentRow.MOST_EPOCHS;
@@ -95,7 +99,7 @@ final class MemberChanges {
         }
     }
 
-    /** Of all but the last two, so that the epoch that begins stays as it is. */
+    /** Excludes the last two entries, so that the entry of the new epoch is never merged. */
     private static int epochWithFewestWrites(List<EpochStart> history) {
         int least = 0;
         for (int i = 1; i < history.size() - 2; i++) {

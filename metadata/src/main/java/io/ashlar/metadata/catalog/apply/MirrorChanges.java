@@ -13,7 +13,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies plans of where an extent's mirrors are (protocol.md, "Mirrors that move"). */
+/** Applies changes to the list of an extent's mirrors (protocol.md, "Mirrors that move"). */
 final class MirrorChanges {
 
     private MirrorChanges() {}
@@ -21,7 +21,7 @@ final class MirrorChanges {
     static ApplyResult planned(Tables tables, Event.MirrorsPlanned e) {
         Optional<ExtentRow> found =
                 tables.extents().get(e.extent()).filter(r -> r.planVersion() == e.planVersion());
-        // A member is never dropped: it may be the last that holds an acknowledged write (P6).
+        // An in-sync mirror is never dropped: it may be the last with an acknowledged write (P6).
         if (found.isEmpty()
                 || !e.mirrors().containsAll(found.get().inSync())
                 || !Views.allDevicesExist(tables, e.added())

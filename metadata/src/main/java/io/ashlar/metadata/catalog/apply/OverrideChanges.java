@@ -12,7 +12,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 
-/** Applies operators' overrides (protocol.md, "Overrides"; P6). */
+/** Applies operator overrides (protocol.md, "Overrides"; P6). */
 final class OverrideChanges {
 
     private OverrideChanges() {}
@@ -26,7 +26,7 @@ final class OverrideChanges {
                         .get(e.extent())
                         .filter(row -> row.setVersion() == made.setVersion())
                         .filter(row -> row.mirrors().containsAll(made.kept()));
-        // One that came back in time may still hold every acknowledged write.
+        // A mirror that has returned since planning may still have every acknowledged write.
         if (volume.isEmpty()
                 || extent.isEmpty()
                 || made.abandoned().stream()

@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the removal of servers and devices that will not return. */
+/** Applies the permanent removal of servers and devices. */
 final class RemovalChanges {
 
     private RemovalChanges() {}
@@ -37,7 +37,7 @@ final class RemovalChanges {
                 || devices.stream().anyMatch(device -> Views.holdsMirrors(tables, device.id()))) {
             return new Stale("server " + e.server() + " is back, or mirrors are placed there");
         }
-        // Rows that name a holder name one that is in the table servers.
+        // Free its leases, because every lease holder must be in the servers table.
         List<VolumeId> held = new ArrayList<>();
         tables.held()
                 .scan(

@@ -14,9 +14,11 @@ import io.ashlar.metadata.model.SnapshotRow;
 import java.util.List;
 
 /**
- * Gives what an event makes the ids that are next when it is applied. Commands that come together
- * are planned against the same tables, and take the same ids: without this, only the first would
- * apply. An id below the counters for which the event was planned is of something that was there.
+ * Replaces the new ids in an event with those that are next when it is applied.
+ *
+ * <p>Concurrent commands are planned against the same tables and choose the same ids, so without
+ * renumbering only the first would apply. An id below the planned counters refers to an existing
+ * object, and is not changed.
  */
 public final class Renumbering {
 
@@ -28,7 +30,7 @@ public final class Renumbering {
         this.now = now;
     }
 
-    /** The event as it would have been planned with these counters. */
+    /** Returns the event as it would have been planned with these counters. */
     public static Event fit(Event event, Counters now) {
         return event.numberedFrom()
                 .map(planned -> new Renumbering(planned, now).fit(event))
@@ -112,7 +114,7 @@ public final class Renumbering {
         return row.withId(volume(row.id()));
     }
 
-    /** All of them are new. */
+    /** All these extents are new. */
     private List<ExtentRow> extents(List<ExtentRow> rows) {
         return rows.stream()
                 .map(row ->
@@ -139,7 +141,7 @@ public final class Renumbering {
         return ids.stream().map(this::mirror).toList();
     }
 
-    /** Snapshots and schedules have their ids where volumes do. */
+    /** Snapshots, schedules and jobs also take their ids from the volume counter. */
     private long volume(long id) {
         return moved(id, planned.nextVolume(), now.nextVolume());
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Applies flushed positions and rollbacks. Neither changes an in-sync set (H3). */
+/** Applies reports of flushed positions and of rollbacks. Neither changes an in-sync set (H3). */
 final class RollbackChanges {
     private RollbackChanges() {}
 

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies schedules of snapshots, and what they ask for. */
+/** Applies the events of snapshot schedules. */
 final class ScheduleChanges {
 
     private ScheduleChanges() {}
@@ -50,7 +50,7 @@ final class ScheduleChanges {
                         }
                     });
             for (SnapshotRow row : own) {
-                // One that is planned may have gone with another of its group.
+                // A planned snapshot may already have been deleted with its group.
                 if (!row.deleted() && tables.snapshots().get(row.key()).isPresent()) {
                     CloneReferences.delete(tables, row);
                 }
@@ -93,7 +93,7 @@ final class ScheduleChanges {
         return new Applied(new Answer.Done());
     }
 
-    /** What became of a schedule's last snapshots; an empty reason says that they are taken. */
+    /** Records the result of a schedule's last snapshots. An empty reason means success. */
     static void recordResult(Tables tables, SnapshotRow snapshot, String reason) {
         tables.schedules()
                 .get(snapshot.schedule())
@@ -101,7 +101,7 @@ final class ScheduleChanges {
                 .ifPresent(row -> tables.schedules().put(row.id(), row.with(reason)));
     }
 
-    /** A volume is no more; a schedule goes with its last one. */
+    /** Removes a deleted volume from all schedules. A schedule is removed with its last volume. */
     static void forget(Tables tables, VolumeId volume) {
         for (ScheduleRow row : tables.schedules().rows()) {
             if (row.volumes().contains(volume)) {

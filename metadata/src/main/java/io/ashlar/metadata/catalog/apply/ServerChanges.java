@@ -12,7 +12,9 @@ import io.ashlar.metadata.table.Tables;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Applies what concerns servers: their own rows and devices, never an in-sync set (H3). */
+/**
+ * Applies the events of servers. They change server and device rows, and never an in-sync set (H3).
+ */
 final class ServerChanges {
 
     private ServerChanges() {}
@@ -32,7 +34,7 @@ final class ServerChanges {
                 return new Stale("device " + device.id() + " was registered meanwhile");
             }
         }
-        // An operator's word outlives the process, also if it was given while this was planned.
+        // The draining flag survives a restart, even if it was set after this event was planned.
         boolean draining = known.filter(ServerRow::draining).isPresent();
         tables.servers().put(next.id(), next.withDraining(draining));
         e.devices().forEach(d -> tables.devices().put(d.id(), d));

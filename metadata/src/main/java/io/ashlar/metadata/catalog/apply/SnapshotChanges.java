@@ -17,7 +17,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the planning, taking and ending of snapshots. */
+/** Applies the planning, completion and deletion of snapshots. */
 final class SnapshotChanges {
 
     private SnapshotChanges() {}
@@ -32,13 +32,13 @@ final class SnapshotChanges {
         return new Applied(new Answer.Snapshots(e.snapshots()));
     }
 
-    /** Whether the counters and volumes stand so, and the names are free. */
+    /** Whether the id counters and volumes are as planned, and the snapshot names are free. */
     static boolean fit(TablesView tables, Counters expected, List<SnapshotRow> planned) {
         return tables.cluster().next().equals(expected)
                 && planned.stream().allMatch(row -> fits(tables, row));
     }
 
-    /** New ones, which are to be taken. */
+    /** Inserts newly planned snapshots. */
     static void put(Tables tables, List<SnapshotRow> planned) {
         Counters next = tables.cluster().next();
         tables.putCluster(tables.cluster().withNext(next.afterSnapshots(planned.size())));
@@ -49,7 +49,10 @@ final class SnapshotChanges {
         }
     }
 
-    /** Whether its volume is there, inherits from where it did, and has none of this name. */
+    /**
+     * Whether the snapshot's volume exists, has the same parent as at planning, and has no snapshot
+     * with this name.
+     */
     private static boolean fits(TablesView tables, SnapshotRow row) {
         return tables.volumes()
                 .get(row.volume())
@@ -94,7 +97,7 @@ final class SnapshotChanges {
         return new Applied(new Answer.Done());
     }
 
-    /** Takes rows out of the tables. */
+    /** Removes snapshot rows, and records their removal. */
     static void end(Tables tables, List<SnapshotRow> snapshots) {
         for (SnapshotRow row : snapshots) {
             tables.snapshots().remove(row.key());

@@ -31,7 +31,7 @@ final class SnapshotGroupChanges {
         return new Applied(SnapshotGroups.answer(tables, group.first()));
     }
 
-    /** One of a group is cut; with the last of them all are taken. */
+    /** Records one snapshot point of a group. The last one marks the whole group as taken. */
     static void recordPoint(Tables tables, SnapshotRow row) {
         SnapshotGroup group = row.group().orElseThrow();
         tables.snapshots().put(row.key(), row.inGroup(group.at(Stage.CUT, group.epoch())));

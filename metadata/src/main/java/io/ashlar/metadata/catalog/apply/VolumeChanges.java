@@ -16,7 +16,7 @@ import io.ashlar.metadata.table.Tables;
 import java.util.List;
 import java.util.Optional;
 
-/** Applies the making, growth and ending of volumes. */
+/** Applies the creation, growth, reconfiguration, publication and deletion of volumes. */
 final class VolumeChanges {
 
     private VolumeChanges() {}
@@ -129,7 +129,7 @@ final class VolumeChanges {
         return new Applied(new Answer.Done());
     }
 
-    /** Takes a volume out of the tables; its servers drop its mirrors. */
+    /** Removes a volume's rows. Its servers then delete its mirrors. */
     static void remove(Tables tables, VolumeRow volume) {
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();

@@ -9,17 +9,17 @@ import io.ashlar.metadata.model.ServerState;
 import io.ashlar.metadata.table.TablesView;
 
 /**
- * Which address a server may give to the other servers. One that they cannot reach would be alive
- * for the group, get mirrors, and hold none of them. Names are not looked up: what a name leads to
- * shows when others connect ({@code Reachability}).
+ * Validates the address that a server advertises to the other servers. With an unreachable address
+ * the server would count as alive and be assigned mirrors, but could serve none. Host names are not
+ * resolved here: {@code Reachability} detects a bad name when other servers connect.
  */
 final class AddressRule {
 
     private AddressRule() {}
 
     /**
-     * Checks what a server gives. A server that has been registered with this address before keeps
-     * it: whatever it may be worth, it must come back after an upgrade.
+     * Checks the advertised address. A server that is already registered with this address may keep
+     * it, even if it breaks these rules, so that it can restart after an upgrade.
      */
     static void check(TablesView tables, LeaderView leader, Command.RegisterServer c) {
         HostPort address = c.peerAddress();
@@ -47,8 +47,8 @@ final class AddressRule {
                 .filter(other -> same(other.peerAddress(), address))
                 .findFirst()
                 .ifPresent(other -> {
-                    // Two that have swapped their addresses both come in when the sessions of
-                    // their last processes are over.
+                    // Temporary: two servers that swap addresses can both register once their old
+                    // sessions expire.
                     throw new Refusal(
                             ErrorCode.UNAVAILABLE,
                             "server '%s' advertises %s, which is the address of server '%s', and that server is alive: give each server its own address with --peer HOST:PORT"

@@ -15,10 +15,10 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Plans volumes that begin as what a snapshot shows. */
+/** Plans the creation of clones, and their detachment from the parent snapshot. */
 final class ClonePlans {
 
-    /** One is read through the other: bounds how deep that goes. */
+    /** The maximum depth of a clone chain. A read may have to visit every ancestor. */
     private static final int MAX_GENERATIONS = 16;
 
     private ClonePlans() {}
@@ -64,7 +64,8 @@ final class ClonePlans {
                         c.name(),
                         size,
                         parent.extentBytes(),
-                        // What it inherits is encrypted so, and is copied as it is.
+                        // Inherited blocks are encrypted with the parent's key, and are copied
+                        // without re-encryption.
                         c.policy().withKey(parent.policy().key())),
                 Optional.of(origin));
     }
@@ -79,8 +80,8 @@ final class ClonePlans {
                     ErrorCode.CONFLICT,
                     "volume '%s' is not in epoch %d any more".formatted(volume.name(), c.epoch()));
         }
-        // Whoever is behind lacks what was copied: alone, by an override, it still needs the
-        // origin.
+        // An out-of-sync mirror lacks the copied data. If an override promoted it, it would still
+        // need the parent.
         boolean allInSync =
                 volume.extents().stream()
                         .map(id -> tables.extents().get(id).orElseThrow())

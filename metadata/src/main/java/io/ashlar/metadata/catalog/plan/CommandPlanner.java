@@ -31,8 +31,8 @@ public final class CommandPlanner {
     }
 
     /**
-     * A peer halts at an event that it does not know. Once one of its level was written, all that
-     * belong to the group know it, also those that say nothing now.
+     * Refuses an event that would halt an older metadata peer. Once an event of a feature level has
+     * been applied, all members are known to support that level, including those that are down.
      */
     private static void checkFeatureLevel(Event event, TablesView tables, LeaderView leader) {
         if (event.level() <= tables.tally().level()) {

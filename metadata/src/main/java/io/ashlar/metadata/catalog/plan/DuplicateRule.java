@@ -9,15 +9,15 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
 /**
- * Keeps a copy of a server's machine from taking the identity of the running server, and a replaced
- * process from taking it back.
+ * Prevents a copy of a server's machine from taking the identity of the running server, and a
+ * replaced process from taking it back.
  */
 final class DuplicateRule {
     private DuplicateRule() {}
 
     /**
-     * Checks a registration. Earlier versions offer devices without generations and do not wait for
-     * a session to expire, so they register as before.
+     * Checks a registration. Earlier versions register devices without generations and do not wait
+     * for a session to expire, so they are exempt.
      */
     static void check(TablesView tables, Command.RegisterServer c) {
         List<Command.OfferedDevice> versioned =
@@ -31,7 +31,7 @@ final class DuplicateRule {
         tables.servers()
                 .get(c.server())
                 .filter(row -> row.state() == ServerState.ALIVE && row.nonce() != c.nonce())
-                // Two processes cannot listen at one address: this is a restart.
+                // Two processes cannot listen on one address, so the same address means a restart.
                 .filter(row -> !row.peerAddress().equals(c.peerAddress()))
                 .ifPresent(row -> {
                     throw new Refusal(

@@ -56,7 +56,7 @@ final class GrowthPlans {
                         placed.locations()));
     }
 
-    /** Whether the mirrors of the extent that grows may have more of the devices they are on. */
+    /** Checks that the devices of the growing extent stay within the overcommit limit. */
     private static void checkCapacity(TablesView tables, VolumeRow volume, int index, long more) {
         ExtentRow extent = tables.extents().get(volume.extents().get(index)).orElseThrow();
         for (MirrorId mirror : extent.mirrors()) {

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 
 /** Plans the commands of jobs and runners. */
 final class JobPlans {
-    /** Bound the answer that lists jobs and runners. */
+    /** This limit and the next bound the size of the answer that lists jobs and runners. */
     static final int MAX_JOBS = 1000;
 
     static final int MAX_RUNNERS = 256;
@@ -155,7 +155,7 @@ final class JobPlans {
         } catch (Refusal refusal) {
             Answer.Rejected why = refusal.answer();
             if (why.code() == ErrorCode.UNAVAILABLE) {
-                throw refusal; // a new leader has to hear from all servers first
+                throw refusal; // a new leader needs a heartbeat from every server first
             }
             return new Proposed(
                     new Event.JobNotStarted(job.id(), c.epoch(), c.now(), oneLine(why.message())));
@@ -169,7 +169,7 @@ final class JobPlans {
         String failure = oneLine(c.failure());
         JobState state = job(tables, c.job()).state();
         if (state.idleAfter(c.epoch()) && state.failure().equals(failure)) {
-            return DONE; // a repetition
+            return DONE; // a repeated command
         }
         checkRunning(tables, c.job(), c.epoch());
         return new Proposed(new Event.JobEnded(c.job(), c.epoch(), c.complete(), failure));
@@ -237,7 +237,7 @@ final class JobPlans {
         return job.volumes().stream().map(id -> Views.name(tables, id)).toList();
     }
 
-    /** A failure may quote whatever a store has answered. */
+    /** A failure message may contain arbitrary text from a backup store. */
     private static String oneLine(String text) {
         String line = text.replaceAll("\\p{Cc}+", " ").strip();
         return line.codePointCount(0, line.length()) <= MAX_TEXT

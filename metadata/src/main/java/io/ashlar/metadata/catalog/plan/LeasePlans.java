@@ -29,7 +29,7 @@ final class LeasePlans {
     static Decision acquire(TablesView tables, LeaderView leader, Command.AcquireLease c) {
         VolumeRow volume = volume(tables, c.volume());
         checkAbilities(tables, leader, volume, c.holder().server());
-        // A delayed request of a dead process must not take the volume from its successor.
+        // A delayed request from a dead process must not take the volume from its successor.
         ServerPlans.process(tables, c.holder().server(), c.holder().nonce());
         Lease lease = volume.lease();
         if (lease.holder().equals(Optional.of(c.holder()))) {
@@ -50,9 +50,9 @@ final class LeasePlans {
     }
 
     /**
-     * Under a coordinator that knows no snapshots mirrors would come back without them, and one
-     * that knows no publications lets everybody in. One that knows no keys would write what clients
-     * wrote.
+     * Refuses a coordinator whose version lacks a feature that the volume uses. Without snapshots
+     * it would resync mirrors without their snapshots. Without publications it would admit every
+     * client. Without encryption it would store plaintext.
      */
     private static void checkAbilities(
             TablesView tables, LeaderView leader, VolumeRow volume, ServerId server) {

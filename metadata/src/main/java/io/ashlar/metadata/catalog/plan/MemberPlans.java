@@ -11,9 +11,9 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Turns proposals of coordinators into events. Whether they hold is compared when they are applied,
- * not here: an answer must follow from the log, or a resent proposal could be answered out of
- * order.
+ * Turns a coordinator's in-sync set changes into events. Their preconditions are checked when they
+ * are applied, not here: the answer must come from the log, or a resent proposal could be answered
+ * out of order.
  */
 final class MemberPlans {
 

@@ -14,7 +14,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns what {@code Repairs} wants into events. */
+/** Turns the mirror changes that {@code Repairs} proposes into events. */
 final class MirrorPlans {
 
     private MirrorPlans() {}

@@ -10,15 +10,15 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** New extents of a volume, and where their mirrors are to be. */
+/** The rows of a volume's new extents, and the locations of their mirrors. */
 record NewExtents(List<ExtentRow> extents, List<LocationRow> locations) {
 
     /**
-     * Places all extents of a volume from one on.
+     * Places the extents of a volume, starting at an index.
      *
-     * @param from the place of the first new one in the volume
-     * @param next gives the mirrors their ids; the extents have theirs in the row
-     * @throws Refusal if there are too few servers, or too little room on them
+     * @param from the index of the first new extent
+     * @param next supplies the mirror ids; the extent ids are already in the volume's row
+     * @throws Refusal if there are too few servers, or they have too little capacity
      */
     static NewExtents from(int from, VolumeRow volume, Counters next, Placement placement) {
         int copies = volume.policy().mirrors();

@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans operators' overrides (P6). There is no way to force one while an in-sync mirror is within
- * reach: the volume can be served from it, and nothing has to be lost.
+ * Plans operator overrides (P6). An override cannot be forced while an in-sync mirror is reachable,
+ * because that mirror can serve the volume without data loss.
  */
 final class OverridePlans {
 
@@ -84,9 +84,9 @@ final class OverridePlans {
     }
 
     /**
-     * Who is to be in sync: a mirror that is not, alone; or those of the set that are within reach,
-     * if the chosen one is of them (their power was lost, and they wait for one that is gone). A
-     * mirror that was rolled back counts as not in sync.
+     * Returns the new in-sync set. If the chosen mirror is out of sync or rolled back, it becomes
+     * the only member. If it is in sync, all reachable members stay. That case arises after a power
+     * loss, when they wait for a member that is lost.
      */
     private static List<MirrorId> kept(TablesView tables, ExtentRow row, MirrorId chosen) {
         if (!row.mirrors().contains(chosen)) {

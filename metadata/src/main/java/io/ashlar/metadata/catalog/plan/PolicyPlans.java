@@ -14,7 +14,7 @@ import io.ashlar.metadata.event.Event;
 import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 
-/** Plans how a volume is to be kept. */
+/** Plans changes of a volume's policy: its mirror count, rate limits and key wrapping. */
 final class PolicyPlans {
 
     private PolicyPlans() {}

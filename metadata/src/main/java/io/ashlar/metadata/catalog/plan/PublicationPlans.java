@@ -16,7 +16,7 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** Plans who may use a volume. */
+/** Plans publications, which restrict a volume to certain nodes. */
 final class PublicationPlans {
 
     private static final int MAX_NODE_NAME = 256;

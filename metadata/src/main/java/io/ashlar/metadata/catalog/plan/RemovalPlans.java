@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Plans the removal of servers and devices that will not return. There is no way to force one:
- * while mirrors are placed there, an operator may need them.
+ * Plans the permanent removal of servers and devices. A removal cannot be forced while they have
+ * mirrors, because an operator may need those for recovery.
  */
 final class RemovalPlans {
 

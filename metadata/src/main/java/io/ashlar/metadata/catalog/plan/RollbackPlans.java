@@ -13,7 +13,7 @@ import io.ashlar.metadata.model.ServerRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.List;
 
-/** Plans and answers what detects rolled-back mirrors (protocol.md, "Rolled-back servers"). */
+/** Plans reports of flushed positions and of rollbacks (protocol.md, "Rolled-back servers"). */
 final class RollbackPlans {
 
     private RollbackPlans() {}
@@ -29,7 +29,9 @@ final class RollbackPlans {
                 : new Decision.Proposed(new Event.FlushesRecorded(advancing));
     }
 
-    /** Only the registered process may report: a refused copy of a server knows nothing current. */
+    /**
+     * Only the registered process may report, because a refused copy of a server has outdated data.
+     */
     static Decision reportRollback(TablesView tables, Command.ReportRollback c) {
         checkSize(c.mirrors(), RollbackRule.MAX_ITEMS);
         ServerRow server = ServerPlans.process(tables, c.process().server(), c.process().nonce());

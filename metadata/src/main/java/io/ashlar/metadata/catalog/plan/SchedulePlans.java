@@ -22,10 +22,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** Plans schedules of snapshots, and what they ask for. */
+/** Plans the commands of snapshot schedules. */
 final class SchedulePlans {
 
-    /** Sorts, and says that it is UTC. */
+    /** The timestamp in snapshot names. It sorts chronologically, and is marked as UTC. */
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH-mm-ss'Z'");
 
@@ -34,7 +34,7 @@ final class SchedulePlans {
 
     private SchedulePlans() {}
 
-    /** The ids of volumes that are to be captured at one instant. */
+    /** Returns the ids of volumes that are to be snapshotted at the same instant. */
     static List<VolumeId> volumes(TablesView tables, List<String> names) {
         if (names.isEmpty() || names.size() > SnapshotPlans.MAX_PER_GROUP) {
             throw new Refusal(
@@ -74,7 +74,10 @@ final class SchedulePlans {
                 : new Proposed(new Event.ScheduleSet(tables.cluster().next(), row));
     }
 
-    /** The schedule that is to change; none may have only some of the volumes. */
+    /**
+     * Finds the schedule to change. Refuses if a schedule with this period has some of the volumes,
+     * but not exactly these.
+     */
     private static Optional<ScheduleRow> sameVolumes(
             TablesView tables, Command.SetSchedule c, List<VolumeId> volumes) {
         for (ScheduleRow row : tables.schedules().rows()) {
@@ -99,7 +102,10 @@ final class SchedulePlans {
         return Optional.empty();
     }
 
-    /** All schedules of a volume together must fit, and the one that each takes before one goes. */
+    /**
+     * All schedules of a volume must fit its snapshot limit together. Each needs one extra slot,
+     * because it takes a new snapshot before it deletes the oldest.
+     */
     private static void checkKeep(
             TablesView tables,
             Command.SetSchedule c,
@@ -137,7 +143,10 @@ final class SchedulePlans {
         return new Proposed(new Event.ScheduleRemoved(c.schedule(), c.snapshots()));
     }
 
-    /** What cannot be taken now is not tried again until the next moment, and people hear why. */
+    /**
+     * If the snapshots cannot be planned, the reason is recorded, and the schedule waits for its
+     * next due time.
+     */
     static Decision fire(TablesView tables, LeaderView leader, Command.FireSchedule c) {
         ScheduleRow schedule =
                 tables.schedules()
@@ -163,7 +172,7 @@ final class SchedulePlans {
         } catch (Refusal refusal) {
             Answer.Rejected why = refusal.answer();
             if (why.code() == ErrorCode.UNAVAILABLE) {
-                throw refusal; // a new leader has to hear from all servers first
+                throw refusal; // a new leader needs a heartbeat from every server first
             }
             return new Proposed(new Event.ScheduleFailed(schedule.id(), c.moment(), why.message()));
         }

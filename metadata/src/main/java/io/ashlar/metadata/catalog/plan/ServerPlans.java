@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Plans what concerns servers, their sessions and devices. */
+/** Plans the commands for servers, their sessions and their devices. */
 final class ServerPlans {
 
     private static final int MAX_DEVICES = 256;
@@ -101,7 +101,7 @@ final class ServerPlans {
         }
     }
 
-    /** What is offered is online; what the server had and offers no more is failed. */
+    /** Marks the offered devices as online, and the server's other known devices as failed. */
     private static List<DeviceRow> devices(TablesView tables, Command.RegisterServer c) {
         Set<DeviceId> offered = new HashSet<>();
         List<DeviceRow> rows = new ArrayList<>();
@@ -135,7 +135,7 @@ final class ServerPlans {
         return rows.stream().allMatch(r -> tables.devices().get(r.id()).equals(Optional.of(r)));
     }
 
-    /** The row of a device, which must be the server's. */
+    /** Returns the row of a device, which must belong to this server. */
     static DeviceRow device(TablesView tables, ServerId server, DeviceId device) {
         return tables.devices()
                 .get(device)
@@ -179,7 +179,7 @@ final class ServerPlans {
                 : new Proposed(new Event.ServerReturned(c.server(), c.nonce()));
     }
 
-    /** The row of a registered process; its nonce is checked. */
+    /** Returns a server's row, after checking that this nonce is that of its registered process. */
     static ServerRow process(TablesView tables, ServerId server, long nonce) {
         ServerRow row =
                 tables.servers()

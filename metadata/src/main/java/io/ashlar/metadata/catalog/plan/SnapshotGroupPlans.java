@@ -40,7 +40,7 @@ final class SnapshotGroupPlans {
                                                 + c.snapshot()
                                                 + " does not belong to a group"));
         if (group.epoch() == c.epoch() && group.stage().compareTo(c.stage()) >= 0) {
-            return new Answered(SnapshotGroups.answer(tables, group.first())); // a repetition
+            return new Answered(SnapshotGroups.answer(tables, group.first())); // a repeated command
         }
         if (!SnapshotGroups.canAdvance(tables, row, c.epoch(), c.stage())) {
             throw new Refusal(

@@ -28,16 +28,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Plans snapshots: which are to be taken, which are, which end. */
+/** Plans the creation, completion and deletion of snapshots. */
 public final class SnapshotPlans {
 
-    /** Of one volume: bounds what every answer with its view carries. */
+    /** The maximum number of snapshots of a volume. It bounds the size of a volume's view. */
     public static final int MAX_PER_VOLUME = 250;
 
-    /** With one request: bounds one event. */
+    /** The maximum number of snapshots in a request. It bounds the size of an event. */
     public static final int MAX_PER_REQUEST = 1000;
 
-    /** Of several volumes at one instant: all wait for the slowest. */
+    /** The maximum size of a snapshot group, in which all volumes wait for the slowest. */
     public static final int MAX_PER_GROUP = 100;
 
     private SnapshotPlans() {}
@@ -54,7 +54,7 @@ public final class SnapshotPlans {
                         rows(tables, leader, c.snapshots(), c.atMillis(), c.together())));
     }
 
-    /** The rows of new snapshots, with the next ids. */
+    /** Returns the rows of new snapshots, with the next ids. */
     static List<SnapshotRow> rows(
             TablesView tables,
             LeaderView leader,
@@ -113,7 +113,9 @@ public final class SnapshotPlans {
         }
     }
 
-    /** What a request made that comes again; ids in a row from the first. */
+    /**
+     * Answers a repeated request with its snapshots, whose ids are consecutive from {@code first}.
+     */
     private static Answer repeated(TablesView tables, Command.PlanSnapshots c, long first) {
         List<SnapshotRow> rows = new ArrayList<>();
         for (Command.WantedSnapshot wanted : c.snapshots()) {
@@ -168,7 +170,10 @@ public final class SnapshotPlans {
         }
     }
 
-    /** Any server may come to hold a mirror of the volume, and would lose what it does not know. */
+    /**
+     * Requires every live server to support a feature. Any of them may later store a mirror of the
+     * volume, and would lose data that it does not understand.
+     */
     static void checkServers(
             TablesView tables, Map<ServerId, ServerReport> reports, int ability, String what) {
         List<ServerId> alive =
@@ -230,8 +235,9 @@ public final class SnapshotPlans {
     }
 
     /**
-     * A snapshot has the size of the epoch that took it. With the planned size it would hide writes
-     * that precede its snapshot point, and no later list of changes would have them either.
+     * A snapshot has the volume's size in the epoch that took it. With the planned size it would
+     * hide writes before its snapshot point, and no later list of changes would include them
+     * either.
      */
     private static Decision takenAfterGrowth(
             TablesView tables,
@@ -239,8 +245,8 @@ public final class SnapshotPlans {
             VolumeRow volume,
             SnapshotRow row,
             Command.SnapshotTaken c) {
-        // The tables do not record the size of an epoch during which the volume changed. That epoch
-        // is about to end, and the next one takes the snapshot.
+        // The tables do not record which size an epoch served if the volume changed during it. That
+        // epoch is about to end, and the next one takes the snapshot.
         if (volume.grownIn() == c.epoch() || c.cuts().size() != volume.extents().size()) {
             throw new Refusal(
                     ErrorCode.CONFLICT,
@@ -260,7 +266,10 @@ public final class SnapshotPlans {
                         "the volume grew meanwhile, and not all metadata peers are known to support that; create the snapshot again"));
     }
 
-    /** A volume may grow before its coordinator knows, and before a snapshot is taken. */
+    /**
+     * Whether the snapshot points cover the planned size. The volume may have grown since, and its
+     * coordinator may or may not know that.
+     */
     private static boolean covers(VolumeRow volume, SnapshotRow row, List<ExtentCut> cuts) {
         long needed = (row.sizeBytes() - 1) / volume.extentBytes() + 1;
         return cuts.size() >= needed
@@ -277,7 +286,10 @@ public final class SnapshotPlans {
         return new Proposed(new Event.SnapshotDeleted(volume.id(), row.id()));
     }
 
-    /** A snapshot that a user wants to delete or clone. */
+    /**
+     * Finds a snapshot that a user wants to delete or clone. Refuses the temporary snapshots of
+     * jobs.
+     */
     static SnapshotRow snapshot(TablesView tables, VolumeRow volume, String name) {
         SnapshotRow row =
                 Views.namedSnapshots(tables, volume.id()).stream()

@@ -29,15 +29,17 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
-/** Plans the making and ending of volumes. */
+/** Plans the creation and deletion of volumes. */
 final class VolumePlans {
 
     static final long MIN_EXTENT = 1L << 20;
 
-    /** What a resync can list in one message between servers. */
+    /** The largest extent whose blocks a resync can list in one message between servers. */
     static final long MAX_EXTENT = 16L << 30;
 
-    /** Bounds one event, one answer and one takeover; 64 TiB of default extents. */
+    /**
+     * Bounds the size of an event, an answer and a takeover. With default extents this is 64 TiB.
+     */
     static final int MAX_EXTENTS = 4096;
 
     private static final int SECTOR = 512;
@@ -50,7 +52,7 @@ final class VolumePlans {
                 .orElseGet(() -> create(tables, leader, c, Optional.empty()));
     }
 
-    /** What a request made that comes again. */
+    /** Returns the answer to a repeated request, or empty if the request is new. */
     static Optional<Decision> repeated(TablesView tables, UUID request, String name) {
         return tables.requests()
                 .get(request)
@@ -62,7 +64,7 @@ final class VolumePlans {
                                         .orElseGet(() -> deletedSince(name))));
     }
 
-    /** Of a request that is new. */
+    /** Plans a request that is not a repetition. */
     static Decision create(
             TablesView tables, LeaderView leader, Command.CreateVolume c, Optional<Origin> origin) {
         checkName("volume", c.name());
@@ -87,7 +89,7 @@ final class VolumePlans {
                 "volume '" + name + "' was created by this request and then deleted");
     }
 
-    /** One that has a name. */
+    /** Returns the row of a volume, and refuses a deleted one. */
     static VolumeRow existing(TablesView tables, VolumeId id) {
         VolumeRow row = LeasePlans.volume(tables, id);
         if (row.deleted()) {
@@ -96,7 +98,7 @@ final class VolumePlans {
         return row;
     }
 
-    /** Of a volume or snapshot. */
+    /** Checks the name of a volume, snapshot or runner. */
     static void checkName(String kind, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new Refusal(
@@ -123,7 +125,7 @@ final class VolumePlans {
         return bytes;
     }
 
-    /** How many extents a volume of this size has, if it may have it. */
+    /** Validates a volume size, and returns its number of extents. */
     static int extents(String volume, long size, long extentBytes) {
         if (size < SECTOR || size % SECTOR != 0) {
             throw new Refusal(
@@ -173,7 +175,7 @@ final class VolumePlans {
                 c.request(), next, row, placed.extents(), placed.locations());
     }
 
-    /** The ids of the next extents. */
+    /** Returns the next extent ids. */
     static List<ExtentId> ids(Counters next, int count) {
         return LongStream.range(next.nextExtent(), next.nextExtent() + count)
                 .mapToObj(ExtentId::new)

@@ -21,16 +21,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Finds volumes whose mirrors could be brought back or moved, or that an operator's override lets
- * go on, if only somebody coordinated them, or if their coordinator knew.
+ * Finds volumes with pending work for a coordinator: a resync, a mirror move, an override, a
+ * planned snapshot, or a copy from a parent snapshot. Such a volume either needs a coordinator, or
+ * its coordinator must read its rows again.
  */
 public final class CoordinatorWork {
 
     private CoordinatorWork() {}
 
     /**
-     * Those that {@code server} should look after. One that is cut off looks after nothing, and
-     * nobody takes a volume over to bring back what is there.
+     * Returns the volumes that {@code server} should take over. A server that is cut off gets none,
+     * and no volume is taken over to resync a mirror on such a server.
      */
     public static List<VolumeRow> needingCoordinator(
             TablesView tables, LeaderView leader, ServerId server) {
@@ -43,7 +44,9 @@ public final class CoordinatorWork {
                 .toList();
     }
 
-    /** The servers for which {@link #needingCoordinator} or {@link #replanned} has a volume. */
+    /**
+     * Returns the servers for which {@link #needingCoordinator} or {@link #replanned} has a volume.
+     */
     public static Set<ServerId> serversWithWork(TablesView tables, LeaderView leader) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);
         Availability availability = new Availability(tables, leader.cutOff());
@@ -60,7 +63,7 @@ public final class CoordinatorWork {
         return servers;
     }
 
-    /** All volumes that anybody may have to look after. */
+    /** Returns all volumes that may have pending work. */
     private static Stream<VolumeRow> unsettled(TablesView tables, Set<VolumeId> snapshotting) {
         Set<VolumeId> unsettled = new TreeSet<>(snapshotting);
         tables.unsettled().scan((_, volume) -> unsettled.add(volume));
@@ -71,7 +74,7 @@ public final class CoordinatorWork {
         return LeaseRule.basis(tables, volume.lease()).isPresent();
     }
 
-    /** Who should look after the first extent that there is something to do for. */
+    /** Chooses a server that has an in-sync mirror of the first extent with pending work. */
     private static Optional<ServerId> candidateCoordinator(
             TablesView tables,
             LeaderView leader,
@@ -85,7 +88,7 @@ public final class CoordinatorWork {
                 snapshotting.contains(volume.id()) || Views.mustCopyFromParent(tables, volume);
         for (ExtentId id : volume.extents()) {
             ExtentRow extent = tables.extents().get(id).orElseThrow();
-            // A takeover for a mirror that cannot be copied to would not be the last.
+            // Only a reachable mirror counts. Otherwise takeovers would repeat without progress.
             boolean work =
                     requested
                             || extent.overridden()
@@ -111,23 +114,23 @@ public final class CoordinatorWork {
         return Optional.empty();
     }
 
-    /** One that is to go is brought back only while too few stay. */
+    /** A retiring mirror is resynced only while too few other mirrors are in sync. */
     private static boolean needsResync(ExtentRow extent, VolumeRow volume, MirrorId mirror) {
         return !extent.retiring().contains(mirror) || extent.staying() < volume.policy().mirrors();
     }
 
-    /** Whether a member can leave because enough others stay. */
+    /** Whether a retiring mirror can leave the in-sync set, because enough others are in sync. */
     private static boolean retirable(ExtentRow extent, VolumeRow volume) {
         return extent.staying() >= volume.policy().mirrors()
                 && extent.inSync().size() > extent.staying();
     }
 
-    /** Volumes of which snapshots are to be taken. */
+    /** Returns the volumes that have planned snapshots. */
     private static Set<VolumeId> withPlannedSnapshots(TablesView tables) {
         return new TreeSet<>(tables.planned().rows());
     }
 
-    /** Those of them that {@code server} coordinates. */
+    /** Returns the volumes that have planned snapshots and that {@code server} coordinates. */
     public static List<VolumeId> withPlannedSnapshots(TablesView tables, ServerId server) {
         return withPlannedSnapshots(tables).stream()
                 .filter(id -> holds(server, tables.volumes().get(id).orElseThrow()))
@@ -139,8 +142,9 @@ public final class CoordinatorWork {
     }
 
     /**
-     * Those that {@code server} coordinates and whose mirrors move, or that have grown since, of
-     * which snapshots are to be taken, that are to copy what they inherit, or that were deleted.
+     * Returns the volumes whose rows {@code server}, their coordinator, must read again. A mirror
+     * moves, a snapshot is planned, the volume was changed or deleted, or it must copy its parent's
+     * data.
      */
     public static List<VolumeRow> replanned(TablesView tables, ServerId server) {
         Set<VolumeId> snapshotting = withPlannedSnapshots(tables);

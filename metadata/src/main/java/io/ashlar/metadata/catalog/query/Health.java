@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How many mirrors volumes really have. The in-sync set changes only when somebody writes, so a
- * mirror of an idle volume stays in it while its server is gone; here it does not count.
+ * Counts the usable mirrors of volumes. The in-sync set changes only on a write, so a mirror of an
+ * idle volume stays in it while its server is down. Such a mirror does not count as reachable.
  */
 final class Health {
 
@@ -24,7 +24,7 @@ final class Health {
         this.availability = availability;
     }
 
-    /** Of a volume's worst extent. */
+    /** Returns the lowest counts among the volume's extents. */
     VolumeHealth of(VolumeRow volume) {
         int inSync = Integer.MAX_VALUE;
         int reachable = Integer.MAX_VALUE;
@@ -39,7 +39,7 @@ final class Health {
         return new VolumeHealth(inSync, reachable);
     }
 
-    /** The servers whose mirrors of a volume were rolled back, in order of their names. */
+    /** Returns the servers with a rolled-back mirror of the volume, sorted by name. */
     Set<ServerId> rolledBack(VolumeRow volume) {
         Set<ServerId> servers = new TreeSet<>();
         for (ExtentId id : volume.extents()) {
@@ -53,7 +53,10 @@ final class Health {
         return servers;
     }
 
-    /** The servers whose absence a volume feels, in order of their names. */
+    /**
+     * Returns the servers with an unreachable mirror of the volume that is not retiring, sorted by
+     * name.
+     */
     Set<ServerId> missing(VolumeRow volume) {
         Set<ServerId> missing = new TreeSet<>();
         for (ExtentId id : volume.extents()) {

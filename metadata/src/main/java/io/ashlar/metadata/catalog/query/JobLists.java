@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Answers the queries about jobs, and finds what an operator should know of them. */
+/** Answers queries about jobs, and lists their problems. */
 public final class JobLists {
     private JobLists() {}
 
@@ -41,7 +41,9 @@ public final class JobLists {
                 leader.nowMillis());
     }
 
-    /** A missing runner, and each volume whose scheduled backup has failed or is overdue. */
+    /**
+     * Reports a missing runner, and each volume whose scheduled backup has failed or is overdue.
+     */
     public static List<Problem> problems(TablesView tables, long now) {
         List<JobRow> jobs = tables.jobs().rows();
         List<Problem> problems = new ArrayList<>();

@@ -28,14 +28,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tells a server which mirrors and snapshots to keep, or which snapshots have ended. */
+/**
+ * Answers a server's queries about its mirrors: which mirrors and snapshots to keep, which
+ * snapshots were removed, and which mirrors are in sync.
+ */
 public final class MirrorLists {
 
     private MirrorLists() {}
 
     public static Answer answer(TablesView tables, Query.ListMirrors q) {
         if (tables.servers().get(q.server()).isEmpty()) {
-            // Not "none": it may be of another cluster, and would drop what it has.
+            // Not an empty list: the server may belong to another cluster, and would delete its
+            // mirrors.
             return new Answer.Rejected(ErrorCode.NOT_FOUND, "no server '" + q.server() + "'");
         }
         ClusterRow cluster = tables.cluster();
@@ -74,7 +78,7 @@ public final class MirrorLists {
         return mirrors;
     }
 
-    /** Seeks only to volumes that may have snapshots: most servers hold many that have none. */
+    /** Skips over volumes without snapshots, which are the majority on most servers. */
     private static Map<VolumeId, Set<SnapshotId>> snapshots(
             TablesView tables, Collection<VolumeId> volumes) {
         TreeSet<VolumeId> sorted = new TreeSet<>(volumes);

@@ -26,16 +26,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** What an operator should know of, in words. */
+/** Finds and describes the conditions that need an operator's attention. */
 public final class Problems {
 
-    /** Of volumes that are short of mirrors; how many there are is said beside. */
+    /**
+     * The maximum number of degraded volumes to describe. The status has their total separately.
+     */
     private static final int MAX_LISTED_VOLUMES = 10;
 
-    /** Fewer are sooner sorted than found. */
+    /** Up to this many degraded volumes, sorting them is faster than scanning the name index. */
     private static final int MANY_VOLUMES = 1000;
 
-    /** Of a server that is drained: those that can go make room for the others to be looked at. */
+    /**
+     * The maximum number of mirrors to check on a draining server. Later checks reach the others as
+     * these move away.
+     */
     private static final int MAX_CHECKED_MIRRORS = 256;
 
     private final TablesView tables;
@@ -54,7 +59,7 @@ public final class Problems {
         return availability;
     }
 
-    /** Of volumes with fewer mirrors than they should have, the first few by their names. */
+    /** Describes the first ten degraded volumes, sorted by name. */
     public List<Problem> ofVolumes(Set<VolumeId> degraded) {
         List<VolumeRow> first =
                 degraded.size() > MANY_VOLUMES
@@ -67,7 +72,7 @@ public final class Problems {
         return first.stream().map(this::degraded).toList();
     }
 
-    /** Looks for them among the names, where they are soon found. */
+    /** Scans the name index, which finds the first ten quickly when many volumes are degraded. */
     private List<VolumeRow> firstOfMany(Set<VolumeId> degraded) {
         List<VolumeRow> found = new ArrayList<>();
         List<Map.Entry<String, VolumeId>> names = tables.names().page("", "~", MANY_VOLUMES);
@@ -103,7 +108,7 @@ public final class Problems {
                                 causes.isEmpty() ? "; the others are being resynced" : causes));
     }
 
-    /** Of servers that do not reach each other, or that cannot be drained. */
+    /** Describes servers that are unreachable, or that cannot be drained. */
     private List<Problem> ofServers() {
         List<Problem> problems = new ArrayList<>();
         Set<ServerId> named = new HashSet<>(leader.cutOff());
@@ -121,7 +126,10 @@ public final class Problems {
         return problems;
     }
 
-    /** The same, and of scheduled snapshots and backups that are not made when they are due. */
+    /**
+     * Describes the problems of servers, and scheduled snapshots and backups that failed or are
+     * overdue.
+     */
     public List<Problem> ofServersAndSchedules() {
         List<Problem> problems = ofServers();
         for (ScheduleRow schedule : tables.schedules().rows()) {
@@ -142,7 +150,9 @@ public final class Problems {
         return problems;
     }
 
-    /** Who does not reach a server, or that it is apart from most of the others. */
+    /**
+     * Describes which servers cannot reach this one, or that it cannot reach most of the others.
+     */
     public Optional<Problem> unreached(ServerRow server) {
         Map<ServerId, ServerReport.Unreached> by = new TreeMap<>();
         leader.reports()
@@ -183,8 +193,8 @@ public final class Problems {
     }
 
     /**
-     * Whether it is rather the server that reports another one whom an operator should look at: it
-     * is cut off itself, or the two do not reach each other and fewer reach the first.
+     * Whether the fault more likely lies with the reporting server: it is cut off itself, or the
+     * failure is mutual and fewer servers reach the reporting one.
      */
     private boolean isAtFault(ServerId from, ServerId other) {
         if (leader.cutOff().contains(from) != leader.cutOff().contains(other)) {
@@ -195,7 +205,9 @@ public final class Problems {
         return missFrom.contains(other) && (more > 0 || (more == 0 && from.compareTo(other) > 0));
     }
 
-    /** Mirrors that a draining server keeps because there is no place for them elsewhere. */
+    /**
+     * Describes mirrors that cannot leave a draining server, because no other server can take them.
+     */
     private Optional<Problem> stuck(ServerRow server) {
         Placement placement = Placement.over(tables, leader.cutOff());
         long stuck = 0;
@@ -240,7 +252,7 @@ public final class Problems {
         });
     }
 
-    /** What is on a server, or the first of it. */
+    /** Returns the first mirrors on a server, up to the limit. */
     private List<VolumeExtent> placed(ServerId server) {
         List<VolumeExtent> placed = new ArrayList<>();
         for (DeviceRow device : tables.devices().rows()) {
@@ -256,7 +268,7 @@ public final class Problems {
         return placed;
     }
 
-    /** The servers of an extent's mirrors that are not to go. */
+    /** Returns the servers of an extent's mirrors that are not draining. */
     private Set<ServerId> staying(ExtentRow extent) {
         return extent.mirrors().stream()
                 .map(mirror -> tables.locations().get(mirror).orElseThrow().server())

@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Lists of snapshots, in the order of their keys. */
+/** Lists snapshots in key order. */
 public final class SnapshotLists {
 
-    /** So many rows are in memory at once besides those that are asked for. */
+    /** The number of rows read at a time, which bounds the memory of a filtered scan. */
     private static final int PAGE_ROWS = 1000;
 
     private static final SnapshotKey FIRST = SnapshotKey.first(new VolumeId(1));

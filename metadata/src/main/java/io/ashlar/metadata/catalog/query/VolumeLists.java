@@ -15,15 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Lists of volumes, in the order of their names. */
+/** Lists volumes in the order of their names. */
 public final class VolumeLists {
 
-    /** Comes after all that a name may have. */
+    /** Sorts after every character that a name may contain. */
     private static final String END = "\uffff";
 
     private VolumeLists() {}
 
-    /** Looks at a page of volumes at most, unless all are asked for. */
+    /**
+     * Returns the selected volumes. Examines at most one page of them, unless the query has no
+     * limit.
+     */
     public static Answer.Volumes answer(TablesView tables, LeaderView leader, Query.ListVolumes q) {
         VolumeSelection wanted = q.selection();
         String first = first(wanted);

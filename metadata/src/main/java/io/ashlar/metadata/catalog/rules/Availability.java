@@ -12,7 +12,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Which servers and devices answer, looked up once for all mirrors that are on them. */
+/** Determines which servers and devices are reachable, once for all their mirrors. */
 public final class Availability {
 
     private final TablesView tables;
@@ -20,7 +20,9 @@ public final class Availability {
     private final Set<DeviceId> missing = new HashSet<>();
 
     /**
-     * @param cutOff living servers that others do not reach: they are as good as gone
+     * Reads the states of all servers and devices.
+     *
+     * @param cutOff live servers that count as down because they are partitioned from the others
      */
     public Availability(TablesView tables, Set<ServerId> cutOff) {
         this.tables = tables;
@@ -36,22 +38,25 @@ public final class Availability {
         }
     }
 
-    /** Whether a server is alive, and within reach of the others. */
+    /** Whether a server is alive and not cut off. */
     public boolean has(ServerId server) {
         return servers.contains(server);
     }
 
-    /** Whether that is so of a mirror's server, and its device is well. */
+    /** Whether a mirror's device is online, on a server that is alive and not cut off. */
     public boolean has(MirrorId mirror) {
         return !missing.contains(tables.locations().get(mirror).orElseThrow().device());
     }
 
-    /** The devices whose mirrors do not answer. */
+    /** Returns the devices whose mirrors are unreachable. */
     public Set<DeviceId> missing() {
         return missing;
     }
 
-    /** Whether a mirror's server is alive and its device well: the planner's comparison too. */
+    /**
+     * Whether a mirror's server is alive and its device is online. This reads only the tables, so
+     * the applier can use it.
+     */
     public static boolean isOnline(TablesView tables, MirrorId mirror) {
         LocationRow at = tables.locations().get(mirror).orElseThrow();
         boolean alive =

@@ -9,25 +9,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A ring buffer of the snapshots that ended last, so that servers learn of a deletion without a
- * list of all that remain. A peer of an earlier version counts deletions without recording them, so
- * every row carries its number and readers check it.
+ * A ring buffer of the most recently removed snapshots, so that servers learn of a deletion without
+ * listing all remaining snapshots. A metadata peer of an earlier version counts deletions without
+ * recording them, so every row carries its number, and readers check it.
  */
 public final class EndedSnapshots {
 
-    /** More than end at 100 a second between two full lists of a server. */
+    /** Enough for 100 deletions per second between two full listings by a server. */
     public static final int CAPACITY = 16_384;
 
     private EndedSnapshots() {}
 
-    /** Counts and records a snapshot that has ended. */
+    /** Counts and records a removed snapshot. */
     public static void add(Tables tables, SnapshotKey key) {
         long number = tables.cluster().snapshotsEnded();
         tables.ended().put(number % CAPACITY, new EndedSnapshot(number, key));
         tables.putCluster(tables.cluster().withSnapshotsEnded(1));
     }
 
-    /** All that ended after the first {@code count}; empty unless each of them is recorded. */
+    /**
+     * Returns the snapshots removed after the first {@code count}, or empty unless all of them are
+     * recorded.
+     */
     public static Optional<List<SnapshotKey>> since(TablesView tables, long count) {
         long wanted = tables.cluster().snapshotsEnded() - count;
         if (count < 0 || wanted < 0 || wanted > CAPACITY) {

@@ -14,7 +14,7 @@ public final class JobRule {
 
     private JobRule() {}
 
-    /** Whether a snapshot is the temporary one of a run. */
+    /** Whether a snapshot is a temporary snapshot of a job's run. */
     public static boolean owns(TablesView tables, SnapshotRow snapshot) {
         return snapshot.schedule() != 0 && tables.jobs().get(snapshot.schedule()).isPresent();
     }
@@ -35,7 +35,7 @@ public final class JobRule {
         return tables.jobs().get(job).filter(row -> row.state().runningIn(epoch));
     }
 
-    /** The answer to a command that set a job. */
+    /** Returns the answer to a command that created or changed a job. */
     public static Answer answer(TablesView tables, JobRow job) {
         return new Answer.Jobs(List.of(job), tables.runners().rows(), List.of(), 0);
     }

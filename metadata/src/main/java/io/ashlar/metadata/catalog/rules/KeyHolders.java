@@ -10,12 +10,15 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Map;
 
-/** Which servers can serve an encrypted volume: those that have its master key. */
+/** Checks which servers can serve an encrypted volume: those that have its master key. */
 public final class KeyHolders {
 
     private KeyHolders() {}
 
-    /** One that is there for clones only has no clients: its blocks are copied as they are. */
+    /**
+     * Whether the server can coordinate the volume. A deleted volume needs no key, because it has
+     * no clients and its blocks are copied without decryption.
+     */
     public static boolean canServe(
             Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
         return volume.deleted()
@@ -25,7 +28,7 @@ public final class KeyHolders {
                         .orElse(true);
     }
 
-    /** Refuses a server as the coordinator of a volume that it could not read. */
+    /** Refuses a server that lacks the master key as the volume's coordinator. */
     public static void check(
             Map<ServerId, ServerReport> reports, VolumeRow volume, ServerId server) {
         if (!canServe(reports, volume, server)) {
@@ -39,7 +42,7 @@ public final class KeyHolders {
         }
     }
 
-    /** Refuses a new wrapping with which a server could no more open what it opens now. */
+    /** Refuses a rewrap if a live server has the current master key but not the new one. */
     public static void checkRewrap(
             TablesView tables,
             Map<ServerId, ServerReport> reports,
@@ -57,7 +60,7 @@ public final class KeyHolders {
         }
     }
 
-    /** Refuses a key that nobody could use. */
+    /** Refuses a key that no live server can unwrap. */
     public static void checkAnyServerHas(
             TablesView tables, Map<ServerId, ServerReport> reports, WrappedKey key) {
         boolean some =

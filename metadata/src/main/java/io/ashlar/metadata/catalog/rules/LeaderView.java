@@ -39,8 +39,8 @@ public record LeaderView(
     }
 
     /**
-     * Whether servers on other machines can take part: they cannot where the group itself listens
-     * on the loopback interface only.
+     * Whether servers on other machines can join. They cannot if a metadata peer has a loopback
+     * address.
      */
     public boolean allowsRemoteServers() {
         return !peers.isEmpty()

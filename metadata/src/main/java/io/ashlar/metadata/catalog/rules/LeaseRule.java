@@ -9,12 +9,12 @@ import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.metadata.table.TablesView;
 import java.util.Optional;
 
-/** When a lease may pass to somebody else. */
+/** Decides when a lease may be granted to another process. */
 public final class LeaseRule {
 
     private LeaseRule() {}
 
-    /** Why the lease can be granted to another holder now; empty if it is held. */
+    /** Returns the reason why the lease is available, or empty if a live process holds it. */
     public static Optional<LeaseBasis> basis(TablesView tables, Lease lease) {
         for (LeaseBasis basis :
                 new LeaseBasis[] {LeaseBasis.FREE, LeaseBasis.EXPIRED, LeaseBasis.REPLACED}) {
@@ -25,7 +25,7 @@ public final class LeaseRule {
         return Optional.empty();
     }
 
-    /** Whether a basis holds: the comparison that the applier makes again. */
+    /** Whether this reason for a grant holds. The applier repeats this check. */
     public static boolean holds(TablesView tables, Lease lease, LeaseBasis basis) {
         if (basis == LeaseBasis.FORCED) {
             return true;
@@ -43,7 +43,7 @@ public final class LeaseRule {
         };
     }
 
-    /** Whether a holder is the process that its server registered last. */
+    /** Whether a process is the one that its server registered last. */
     public static boolean current(TablesView tables, Holder holder) {
         return tables.servers()
                 .get(holder.server())
@@ -51,7 +51,7 @@ public final class LeaseRule {
                 .isPresent();
     }
 
-    /** Says who holds a volume and where its clients are. */
+    /** Describes a volume's lease holder and its NBD address, for error messages. */
     public static String describeHolder(TablesView tables, VolumeRow volume) {
         Holder holder = volume.lease().holder().orElseThrow();
         ServerRow server = tables.servers().get(holder.server()).orElseThrow();

@@ -22,16 +22,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Chooses devices for mirrors: distinct servers always, distinct zones as far as there are zones,
- * among those the device with the most free space. Remembers what it has chosen, so that the
- * extents of one volume spread.
+ * Chooses devices for mirrors. The mirrors of an extent are always on distinct servers, and in
+ * distinct zones where possible. Among the remaining devices, the one with the most unallocated
+ * space wins. An instance counts its own choices, so that the extents of one volume spread out.
  *
- * <p>Volumes are thin: a device may be promised {@link #OVERCOMMIT} times what it holds. What it
- * really holds is watched where it is written, where a full device answers ENOSPC (P8).
+ * <p>Volumes are thin-provisioned, so a device can be allocated {@link #OVERCOMMIT} times its
+ * capacity. Actual space is checked on each write, where a full device returns ENOSPC (P8).
  */
 public final class Placement {
 
-    /** How many times its capacity may be placed on a device. */
+    /** The maximum ratio of a device's allocated space to its capacity. */
     public static final int OVERCOMMIT = 10;
 
     private static final Comparator<Candidate> MOST_FREE =
@@ -48,15 +48,15 @@ public final class Placement {
     private Placement() {}
 
     /**
-     * Over the online devices of the servers that are alive and not draining.
+     * Creates a placement over the online devices of live servers that are not draining.
      *
-     * @param cutOff living servers that others do not reach
+     * @param cutOff live servers to exclude because they are partitioned from the others
      */
     public static Placement over(TablesView tables, Set<ServerId> cutOff) {
         return over(tables, cutOff, Map.of());
     }
 
-    /** The same, and what volumes will take that are being made counts as taken. */
+    /** Creates a placement that also counts the space of volume creations in flight. */
     public static Placement over(TablesView tables, LeaderView leader) {
         return over(tables, leader.cutOff(), leader.inFlight());
     }
@@ -100,7 +100,7 @@ public final class Placement {
         }
     }
 
-    /** The servers that can take a mirror. */
+    /** Returns the servers that can take a mirror. */
     public Set<ServerId> usable() {
         return usable;
     }
@@ -111,7 +111,7 @@ public final class Placement {
                 : servers.stream().map(ServerId::name).collect(joining(", "));
     }
 
-    /** Chooses a device for each mirror of an extent; {@link #checkServers} has passed. */
+    /** Chooses a device for each mirror of an extent. Call {@link #checkServers} first. */
     public List<DeviceRow> place(String volume, int mirrors, long bytes) {
         Set<ServerId> servers = new HashSet<>();
         Set<String> zones = new HashSet<>();
@@ -129,7 +129,7 @@ public final class Placement {
         return chosen;
     }
 
-    /** Chooses a device for one more mirror; empty if there is no place for it. */
+    /** Chooses a device for one more mirror, or returns empty if none qualifies. */
     public Optional<DeviceRow> placeOne(
             Set<ServerId> notServers, Set<String> notZones, long bytes) {
         Optional<Candidate> chosen =
@@ -146,7 +146,7 @@ public final class Placement {
                 .min(MOST_FREE);
     }
 
-    /** Whether so many bytes may be placed on a device in all. */
+    /** Whether this total of allocated bytes is within the device's overcommit limit. */
     public static boolean fits(DeviceRow device, long placed) {
         return placed / OVERCOMMIT <= device.capacityBytes();
     }

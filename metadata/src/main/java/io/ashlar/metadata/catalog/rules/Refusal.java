@@ -3,7 +3,10 @@ package io.ashlar.metadata.catalog.rules;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.metadata.api.Answer;
 
-/** Ends the planning of a command with a rejection; never leaves this package. */
+/**
+ * Aborts the planning of a command with a rejection. It is always converted to an answer inside the
+ * catalog.
+ */
 public final class Refusal extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -12,7 +15,7 @@ public final class Refusal extends RuntimeException {
     private final String reason;
 
     public Refusal(ErrorCode code, String reason) {
-        // An outcome, not a failure: nobody reads its stack trace.
+        // This is an expected outcome, so it needs no stack trace.
         super(reason, null, false, false);
         this.code = code;
         this.reason = reason;

@@ -12,10 +12,10 @@ public final class RollbackRule {
 
     private RollbackRule() {}
 
-    /** Mirrors of a page, and of a report of a rollback. */
+    /** The maximum number of mirrors in a page, and in a rollback report. */
     public static final int MAX_ITEMS = 1000;
 
-    /** The extent's row after a flush; empty if the report changes nothing. */
+    /** Returns the extent's row after a flush, or empty if the report changes nothing. */
     public static Optional<ExtentRow> advanced(TablesView tables, ExtentFlush flush) {
         return tables.extents()
                 .get(flush.extent())
@@ -27,7 +27,7 @@ public final class RollbackRule {
     }
 
     /**
-     * The extent of a reported mirror; empty if the report is outdated or repeats an earlier one.
+     * Returns the extent of a reported mirror, or empty if the report is outdated or a repetition.
      */
     public static Optional<ExtentRow> extentOf(
             TablesView tables, DeviceId device, InSyncMirror reported) {

@@ -13,16 +13,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has the coordinators of several volumes cut them at one instant (protocol.md, "Snapshots"). A
- * coordinator is ready; when all are, each holds its volume's changes back; when all do, each cuts,
- * and lets them go. Whoever has held back goes on to cut or gives the group up, and never begins
- * anew: so there is one moment at which all held.
+ * The rules for snapshot groups, which capture several volumes at the same instant (protocol.md,
+ * "Snapshots").
+ *
+ * <p>Each coordinator first reports that it is ready. Once all are ready, each holds back its
+ * volume's writes. Once all hold, each sets its snapshot point and releases the writes. A
+ * coordinator that has started to hold either finishes or abandons the group, and never starts
+ * over. This guarantees one instant at which all volumes were held.
  */
 public final class SnapshotGroups {
 
     private SnapshotGroups() {}
 
-    /** Those of a group that is not taken yet; none if there is no such group. */
+    /**
+     * Returns the snapshots of a group that is not taken yet, or none if there is no such group.
+     */
     public static List<SnapshotRow> planned(TablesView tables, SnapshotId group) {
         List<SnapshotRow> rows = new ArrayList<>();
         tables.planned()
@@ -42,7 +47,10 @@ public final class SnapshotGroups {
         return tables.snapshots().get(new SnapshotKey(volume, id)).orElseThrow();
     }
 
-    /** A snapshot that is planned with the others of its group, or alone. */
+    /**
+     * Returns all snapshots of this one's group if it is still planned, and otherwise only this
+     * one.
+     */
     public static List<SnapshotRow> withGroup(TablesView tables, SnapshotRow row) {
         return row.taken() || row.group().isEmpty()
                 ? List.of(row)
@@ -58,7 +66,10 @@ public final class SnapshotGroups {
                 planned(tables, group).stream().map(row -> row.taken(List.of())).toList());
     }
 
-    /** Whether a coordinator can be as far as this: only who was ready holds, and only once. */
+    /**
+     * Whether the lease holder may report this stage. HOLDING must follow READY in the same epoch,
+     * and only once.
+     */
     public static boolean canAdvance(TablesView tables, SnapshotRow row, long epoch, Stage next) {
         SnapshotGroup group = row.group().orElseThrow();
         boolean ready = group.stage() == Stage.READY;
@@ -75,7 +86,10 @@ public final class SnapshotGroups {
                 };
     }
 
-    /** Whether a snapshot may be cut: one of a group only while its coordinator holds. */
+    /**
+     * Whether a snapshot point may be recorded. In a group, the coordinator must be holding back
+     * writes.
+     */
     public static boolean mayRecordPoint(SnapshotRow row, long epoch) {
         return row.cuts().isEmpty()
                 && row.group()

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Gathers what the tables say of one volume. */
+/** Read-only lookups that combine rows of several tables. */
 public final class Views {
 
     private Views() {}
@@ -55,7 +55,7 @@ public final class Views {
                 originCuts(tables, volume, snapshots));
     }
 
-    /** A clone and those of its snapshots that inherit have the same origin. */
+    /** A clone and those of its snapshots that have a parent all have the same parent. */
     private static List<ExtentCut> originCuts(
             TablesView tables, VolumeRow volume, List<SnapshotRow> snapshots) {
         return volume.origin()
@@ -65,12 +65,12 @@ public final class Views {
                 .orElse(List.of());
     }
 
-    /** A volume's name; empty if it is not there. */
+    /** Returns a volume's name, or an empty string if it does not exist. */
     public static String name(TablesView tables, VolumeId volume) {
         return tables.volumes().get(volume).map(VolumeRow::name).orElse("");
     }
 
-    /** All snapshots of a volume in the order in which they were asked for. */
+    /** Returns all snapshots of a volume, oldest first. */
     public static List<SnapshotRow> snapshots(TablesView tables, VolumeId volume) {
         List<SnapshotRow> rows = new ArrayList<>();
         tables.snapshots()
@@ -81,12 +81,14 @@ public final class Views {
         return rows;
     }
 
-    /** Those that people know; others are there for clones only. */
+    /** Returns the snapshots of a volume that are not deleted. */
     public static List<SnapshotRow> namedSnapshots(TablesView tables, VolumeId volume) {
         return snapshots(tables, volume).stream().filter(row -> !row.deleted()).toList();
     }
 
-    /** The named snapshots without the temporary ones of backup jobs. */
+    /**
+     * Returns the snapshots of a volume that are neither deleted nor temporary snapshots of a job.
+     */
     public static List<SnapshotRow> keptSnapshots(TablesView tables, VolumeId volume) {
         return namedSnapshots(tables, volume).stream()
                 .filter(row -> !JobRule.owns(tables, row))
@@ -98,8 +100,8 @@ public final class Views {
     }
 
     /**
-     * Whether a clone is to copy what it inherits: somebody wanted its origin deleted, or too many
-     * stand behind it.
+     * Whether a clone must copy its parent's data, because the parent was deleted or the clone
+     * chain is too deep.
      */
     public static boolean mustCopyFromParent(TablesView tables, VolumeRow volume) {
         return volume.origin()
@@ -113,8 +115,8 @@ public final class Views {
     }
 
     /**
-     * Whether all devices are there that an event places mirrors on: one may have been removed
-     * since it was planned.
+     * Whether all devices of these locations exist. One may have been removed since the event was
+     * planned.
      */
     public static boolean allDevicesExist(TablesView tables, List<LocationRow> locations) {
         return locations.stream().allMatch(l -> tables.devices().get(l.device()).isPresent());
