@@ -25,13 +25,13 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <skipTests>false</skipTests>
-    <!-- Tests with the tag "long" run by themselves: mvn verify -Plong. -->
+    <!-- Tests tagged "long" run separately, with mvn verify -Plong. -->
     <excludedGroups>long</excludedGroups>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Many test classes wait for servers that are away: others run meanwhile. -->
+    <!-- Many test classes mostly wait for unreachable servers, so several run in parallel. -->
     <test.processes>3</test.processes>
     <test.heap>2500m</test.heap>
-    <!-- Tests end before optimized code would pay. -->
+    <!-- Tests are too short to benefit from the optimizing JIT compiler. -->
     <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseSerialGC -Xms384m -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.flags>
 
     <ratis.version>3.3.0</ratis.version>
@@ -57,8 +57,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <googlejavaformat.version>2.0.0</googlejavaformat.version>
 
-    <!-- What every JVM of Ashlar needs on 25: native libraries (Netty, RocksDB) and, for Ratis'
-         shaded protobuf, Unsafe without its warning. ops/bin/ashlar passes the same flags. -->
+    <!-- Flags that every Ashlar JVM needs on Java 25: native access for Netty and RocksDB, and no
+         Unsafe warning for Ratis' shaded protobuf. ops/bin/ashlar passes the same flags. -->
     <ashlar.jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</ashlar.jvm.flags>
   </properties>
 
@@ -154,7 +154,7 @@
         <version>${awssdk.version}</version>
         <exclusions>
           <exclusion>
-            <!-- For its asynchronous client, which nothing here uses. -->
+            <!-- Only needed by the SDK's asynchronous client, which Ashlar does not use. -->
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>netty-nio-client</artifactId>
           </exclusion>
@@ -204,7 +204,7 @@
         <version>${jmxexporter.version}</version>
         <exclusions>
           <exclusion>
-            <!-- For TLS to a remote JVM; the collector runs in the daemon's own. -->
+            <!-- Only needed for TLS to a remote JVM. The collector runs inside the daemon. -->
             <groupId>io.github.hakky54</groupId>
             <artifactId>ayza</artifactId>
           </exclusion>
@@ -307,7 +307,7 @@
           <configuration>
             <argLine>${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- The console shows tests; what they and their daemons print is beside the reports. -->
+            <!-- The output of tests and their daemons goes to files next to the reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
         </plugin>
@@ -328,14 +328,15 @@
         <version>3.3.0</version>
         <executions>
           <execution>
-            <!-- Maven prints this id when no JDK 25 is found: it is the message. -->
+            <!-- Maven prints this id when no JDK 25 is found, so it serves as the error message. -->
             <id>Ashlar needs a JDK 25 beside the one that runs Maven: install one, for example temurin-25-jdk, or set JAVA25_HOME</id>
             <goals>
               <goal>select-jdk-toolchain</goal>
             </goals>
             <configuration>
               <version>[25,26)</version>
-              <!-- Also if it is Maven's own: without a toolchain, the exec plugin takes the PATH's. -->
+              <!-- Select a toolchain even if Maven runs on JDK 25. Without one, the exec plugin
+                   uses the java on the PATH. -->
               <useJdk>Never</useJdk>
             </configuration>
           </execution>
@@ -354,7 +355,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepDisableWarningsInGeneratedCode</arg>
-            <!-- javac ends before optimized code would pay. -->
+            <!-- A javac run is too short to benefit from the optimizing JIT compiler. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:ReservedCodeCacheSize=160m</arg>
             <arg>-J-XX:+UseParallelGC</arg>
@@ -390,7 +391,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <!-- Under an older JDK 3.5 cannot fork twice, and 3.6.0 runs no test and succeeds. -->
+        <!-- When Maven runs on an older JDK, Surefire 3.5 cannot fork twice, and 3.6.0 succeeds
+             without running any test. -->
         <version>3.6.1</version>
         <configuration>
           <argLine>-Xmx${test.heap} ${test.jvm.flags} ${ashlar.jvm.flags}</argLine>
@@ -405,7 +407,7 @@
 
   <profiles>
     <!-- google-java-format runs inside Maven's own JVM and needs 21 or newer there; .ci/run and
-         `JAVA_HOME=<jdk 25> mvn verify` check the format, `mvn spotless:apply` mends it. -->
+         `JAVA_HOME=<jdk 25> mvn verify` check the format, `mvn spotless:apply` fixes it. -->
     <profile>
       <id>format</id>
       <activation>
@@ -440,7 +442,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What takes long, and nothing else. -->
+    <!-- Runs only the tests tagged "long". -->
     <profile>
       <id>long</id>
       <properties>
@@ -448,7 +450,7 @@
         <excludedGroups/>
       </properties>
     </profile>
-    <!-- For the inner loop only: plain javac, no analysis. `mvn -Pquick -pl dataplane -am test`. -->
+    <!-- For fast local builds: javac without static analysis. `mvn -Pquick -pl dataplane -am test`. -->
     <profile>
       <id>quick</id>
       <properties>

@@ -66,7 +66,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What ops/simulate runs with beside the classes. -->
+        <!-- Writes the class path of the libraries that ops/simulate needs. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

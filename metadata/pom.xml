@@ -15,7 +15,7 @@
   <description>The mapping tables: catalog, RocksDB store, Ratis group, client.</description>
 
   <properties>
-    <!-- Its tests mostly wait for elections; by name, the longest begin early. -->
+    <!-- These tests mostly wait for elections. Alphabetical order starts the longest ones early. -->
     <test.processes>5</test.processes>
     <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
@@ -46,7 +46,7 @@
       <artifactId>ratis-client</artifactId>
     </dependency>
     <dependency>
-      <!-- The gRPC inside Ratis names them, and the compiler looks them up. -->
+      <!-- Ratis' shaded gRPC uses these annotations, so the compiler must find them. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <version>${errorprone.version}</version>

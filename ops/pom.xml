@@ -20,19 +20,19 @@
       <artifactId>ashlar-dataplane</artifactId>
     </dependency>
     <dependency>
-      <!-- Found as a service. -->
+      <!-- Loaded through ServiceLoader. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-exporter</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Found as a service. -->
+      <!-- Loaded through ServiceLoader. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-stores</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Found as a service. -->
+      <!-- Loaded through ServiceLoader. -->
       <groupId>io.ashlar</groupId>
       <artifactId>ashlar-grpc</artifactId>
       <scope>runtime</scope>
@@ -91,12 +91,12 @@
     <finalName>ashlar-ops</finalName>
     <plugins>
       <plugin>
-        <!-- What ops/bin/ashlar runs with: target/ashlar-ops.jar and this list. -->
+        <!-- ops/bin/ashlar runs target/ashlar-ops.jar with the class path that is written here. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Else each metadata peer unpacks it when it starts. -->
+            <!-- Unpacks RocksDB's native library, which a metadata peer would otherwise do at each start. -->
             <id>native</id>
             <phase>package</phase>
             <goals>
@@ -106,7 +106,7 @@
               <includeArtifactIds>rocksdbjni</includeArtifactIds>
               <includes>librocksdbjni-linux64.so,librocksdbjni-linux-aarch64.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
-              <!-- Always: it must be of the jar's version, whichever is the newer. -->
+              <!-- The library must match the jar's version, regardless of file timestamps. -->
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
@@ -119,15 +119,15 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/class-path</outputFile>
-              <!-- Always: its time says to ops/bin/ashlar how old the jars are. -->
+              <!-- ops/bin/ashlar uses this file's timestamp as the time of the last build. -->
               <regenerateFile>true</regenerateFile>
             </configuration>
           </execution>
         </executions>
       </plugin>
       <plugin>
-        <!-- The archive and the Debian package; the start-up cache of the JVM: the tests over
-             processes start dozens of them. -->
+        <!-- Builds the archive and the Debian package. Also creates the AOT cache, because the
+             integration tests start dozens of JVMs. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -165,12 +165,12 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Tests over real processes, *IT, after the jars are packaged. -->
+        <!-- Runs the integration tests (*IT), which start real processes, after packaging. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- The jars are those of this build; a launcher must not start another one inside it. -->
+            <!-- The launcher must use this build's jars, and not start a nested Maven build. -->
             <ASHLAR_BUILD>never</ASHLAR_BUILD>
           </environmentVariables>
         </configuration>
@@ -194,7 +194,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Its tests install the package. -->
+      <!-- The long tests install the Debian package. -->
       <id>long</id>
       <properties>
         <ashlar.distribution.skip>false</ashlar.distribution.skip>

@@ -1,4 +1,4 @@
-"""What the benchmarks over NBD share: a cluster of processes, and fio."""
+"""Shared code of the NBD benchmarks: runs a local cluster and fio."""
 
 import contextlib
 import json
@@ -24,7 +24,7 @@ def output_of(*command: object) -> str:
 
 
 def stat_of(pid: int) -> list[str]:
-    """The fields behind the name of the process."""
+    """Returns the fields of /proc/PID/stat that follow the process name."""
     stat = pathlib.Path(f"/proc/{pid}/stat").read_text()
     return stat[stat.rindex(")") + 2:].split()
 
@@ -38,7 +38,7 @@ def cpu_seconds(pids: Iterable[int]) -> float:
 
 
 def host_ticks() -> tuple[int, int]:
-    """Those that a hypervisor has given to others, and all."""
+    """Returns the host's stolen CPU ticks and its total ticks."""
     fields = pathlib.Path("/proc/stat").read_text().split()
     ticks = [int(field) for field in fields[1:9]]
     return ticks[-1], sum(ticks)
@@ -55,11 +55,11 @@ def nbd(uri: str) -> list[str]:
 
 
 def fio(*options: str) -> dict[str, float]:
-    """Counts reads and writes; latencies are of those that were more."""
+    """Runs fio. Counts cover reads and writes; latencies are for the more frequent of the two."""
     text = output_of("fio", "--name=load", *options, "--randrepeat=0",
                      "--norandommap", "--refill_buffers",
                      "--output-format=json")
-    # With --output-format=json fio still prints a line of its own before.
+    # With --output-format=json fio still prints a line before the JSON.
     job = json.loads(text[text.index("{"):])["jobs"][0]
     both = [job["read"], job["write"]]
     nanos = max(both, key=lambda side: int(side["total_ios"]))["clat_ns"]
@@ -71,7 +71,7 @@ def fio(*options: str) -> dict[str, float]:
 
 
 class Cluster(contextlib.ExitStack):
-    """Six processes of the build that `ops` belongs to, until it is left."""
+    """A context manager that runs six processes of the build in the directory `ops`."""
 
     def __init__(self, directory: pathlib.Path, *options: str,
                  ops: pathlib.Path = OPS) -> None:
@@ -94,7 +94,7 @@ class Cluster(contextlib.ExitStack):
         return f"{self.env['nbd'][server]}/{volume}"
 
     def create(self, volume: str, size: int, *options: str) -> None:
-        """The first server coordinates it from now on."""
+        """Creates a volume and keeps it attached, so that server-1 stays its coordinator."""
         self.ashlar("volume", "create", volume, "--size", size, *options)
         self.enter_context(attached(self.uri(volume)))
 

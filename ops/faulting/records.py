@@ -1,6 +1,6 @@
 """Finds blocks in a device's log by the headers of its records (device-format.md).
 
-Their bytes would not do: those of an encrypted volume tell nothing.
+Searching for the blocks' contents would not work for an encrypted volume.
 """
 
 import mmap
@@ -14,7 +14,7 @@ HEADER = struct.Struct("<12xI16xQ16xQ40x")
 
 
 def payloads(log: pathlib.Path, mirror: int, blocks: set[int]) -> list[int]:
-    """Where the bytes lie of the writes that begin with these blocks."""
+    """Returns the file offsets of the payloads of writes that start at these blocks."""
     found = []
     with open(log, "rb") as file, \
             mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as content:

@@ -40,7 +40,7 @@
         <directory>src/main/resources</directory>
       </resource>
       <resource>
-        <!-- The same file for those who run the exporter as an agent. -->
+        <!-- Bundles the same rules file that is used to run the exporter as a Java agent. -->
         <directory>${project.basedir}</directory>
         <includes>
           <include>exporter.yaml</include>

@@ -1,7 +1,7 @@
 """The model of a snapshot or backup that is taken while clients write.
 
-It holds what was acknowledged before the command, and nothing that was requested after it. Of the
-changes in between it never holds one while it lacks an earlier one, in all volumes of a group.
+It contains every change acknowledged before the command, and none requested after it. If it
+contains a change made during the command, it contains all earlier ones, across a whole group.
 """
 
 from collections.abc import Mapping, Sequence
@@ -12,7 +12,7 @@ from .volume import Change, Volume
 
 
 class Capture:
-    """A context manager around the command."""
+    """A context manager that records the changes made while the command runs."""
 
     def __init__(self, volumes: Sequence[Volume]) -> None:
         self._volumes = volumes
@@ -40,7 +40,7 @@ class Capture:
         self._changes[volume].append(change)
 
     def image(self, volume: Volume, size: int) -> Image:
-        """What the snapshot of this volume may hold, given the size that the product states."""
+        """Returns the allowed contents of this volume's snapshot, given its reported size."""
         with volume.lock:
             if not self._least_size[volume] <= size <= volume.image.size:
                 raise Violation(f"a snapshot of {volume.name} has {size} bytes, not "
@@ -52,7 +52,7 @@ class Capture:
             return image.copy(size)
 
     def check_order(self, name: str, images: Mapping[Volume, Image]) -> None:
-        """Checks that images, which have been read completely, show one instant."""
+        """Checks that the images, which must be fully read, show a single point in time."""
         if any(volume.power_may_fail for volume in images):
             return
         present, missing = [], []

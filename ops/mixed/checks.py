@@ -28,13 +28,13 @@ def check_contents(world: World, rng: random.Random) -> None:
 
 
 def check_lists(world: World) -> None:
-    """Nothing is missing from the tables, and nothing that was deleted is back."""
+    """Checks that the metadata lists exactly the volumes and snapshots of the model."""
     names = sorted(row["name"] for row in world.commands.require("volume", "list")["volumes"])
     if names != sorted(world.volumes):
         raise Violation(f"the volumes are {names}, not {sorted(world.volumes)}")
     listed = sorted(f"{row['volume']}@{row['name']}"
                     for row in world.commands.require("snapshot", "list")["snapshots"]
-                    if row["name"][0] == "s" and row["name"][1].isdigit())  # not the product's own
+                    if row["name"][0] == "s" and row["name"][1].isdigit())  # not automatic ones
     expected = sorted(f"{volume.name}@{name}"
                       for volume in world.volumes.values() for name in volume.snapshots)
     if listed != expected:

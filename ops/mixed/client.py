@@ -40,7 +40,7 @@ class Client:
                 raise Violation(f"{connection.name} has {connection.size} bytes, not {least}")
 
     def detach(self) -> None:
-        """Closes all connections: only then does the next attachment fence their requests."""
+        """Closes all connections. Only then does the next attachment fence their requests."""
         while self._connections:
             self._connections.pop().close()
 
@@ -107,7 +107,7 @@ class Client:
             self._change(connection, batch)
 
     def _place(self, connection: Connection, longest: int) -> range:
-        """Prefers the boundaries of extents and the end of the volume; half are whole blocks."""
+        """Picks a random range, biased to extent and volume ends. Half are block-aligned."""
         rng, end = self._rng, connection.size // SECTOR
         count = min(end, round((longest // SECTOR) ** rng.random()))
         boundary = rng.choice([end, rng.randrange(0, end, MIB // SECTOR)])
@@ -118,7 +118,7 @@ class Client:
         return range(start, start + count)
 
     def _change(self, connection: Connection, batch: list[tuple[str, range, bool]]) -> bool:
-        """Sends disjoint changes at once. Returns False if one found no space."""
+        """Sends disjoint changes concurrently. Returns False if any fails with ENOSPC."""
         changes = [self.volume.request(*wanted) for wanted in batch]
         errors: dict[Change, str | None] = {}
         try:

@@ -1,4 +1,4 @@
-"""The daemons. Each has a machine of its own: a process and a file system."""
+"""Runs the daemons. Each has its own simulated machine: a process and a file system."""
 
 import os
 import pathlib
@@ -33,7 +33,7 @@ class Cluster:
         self.launcher, self.scratch, self._logs, self._threads = launcher, scratch, logs, threads
         self.disks = {name: Disk(scratch / name, rng.choice(["ext4", "xfs"]),
                                  DEVICE_BYTES + 256 * MIB) for name in [*DAEMONS, DUPLICATE]}
-        self.key_files = [scratch / "keys-1", scratch / "keys-2"]  # the same two, in both orders
+        self.key_files = [scratch / "keys-1", scratch / "keys-2"]  # two keys, in both orders
         self._processes: dict[str, subprocess.Popen[bytes]] = {}
 
     def create(self) -> None:
@@ -52,7 +52,7 @@ class Cluster:
         return self.disks[machine].path / "device"
 
     def start(self, machine: str, identity: str | None = None) -> None:
-        """From the main thread only: a daemon dies with the thread that started it."""
+        """Call from the main thread only: a daemon dies with the thread that started it."""
         name = identity or machine
         if name in PEERS:
             words = ["metadata", "--id", name,

@@ -1,4 +1,4 @@
-"""Runs the command line."""
+"""Runs ashlar commands."""
 
 import json
 import pathlib
@@ -18,7 +18,7 @@ class Commands:
     def __init__(self, launcher: pathlib.Path, journal: Journal, threads: Threads) -> None:
         self._launcher, self._journal, self._threads = launcher, journal, threads
         self._running: set[subprocess.Popen[str]] = set()
-        self.usual_seconds = 1.0  # of a command; faults are timed by it
+        self.usual_seconds = 1.0  # average command duration, used to time faults
 
     def attempt(self, *words: object, kill_after: float | None = None) -> Json:
         """Runs a command once; raises Unavailable with its message if it fails."""
@@ -26,7 +26,7 @@ class Commands:
         return self._run(words, kill_after)
 
     def diagnose(self, *words: object) -> Json:
-        """The same after a violation, when no other command runs any more."""
+        """Runs a diagnostic command after a violation, when `attempt` would refuse to run it."""
         return self._run(words, kill_after=20)
 
     def _run(self, words: tuple[object, ...], kill_after: float | None) -> Json:

@@ -1,6 +1,6 @@
-"""Steps that hold a rare state open, so that other features meet it by design and not by luck.
+"""Steps that prolong a rare state, so that other features reliably run into it.
 
-They only arrange operations and faults. The model decides what is right, as in every other step.
+They only arrange operations and faults. The model checks the results, as in every other step.
 """
 
 import contextlib
@@ -50,7 +50,7 @@ def grow_during_snapshot(s: Step) -> None:
 @step
 def flush_long_after_power_cut(s: Step) -> None:
     """A clone loses unflushed writes. Its client only reads until the grace period is over, while
-    the product flushes for its own purposes: a snapshot, and the copy from the deleted origin."""
+    Ashlar flushes internally, for a snapshot and for the copy from the deleted origin."""
     world, task = s.world, s.task()
     origin = operations.create(task, encrypted=s.rng.random() < 0.5)
     volume = operations.clone(task, origin)

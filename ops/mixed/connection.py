@@ -1,4 +1,4 @@
-"""An NBD connection whose requests have a time limit."""
+"""An NBD connection whose requests have a timeout."""
 
 import contextlib
 import os
@@ -85,7 +85,7 @@ class Connection:
         return bytes(buffer.to_bytearray())
 
     def zero_ranges(self, sectors: range) -> list[range]:
-        """The parts that block status reports as zeros."""
+        """Returns the ranges that block status reports as zeros."""
         entries: list[int] = []
 
         def collect(_context: str, _offset: int, found: list[int], _error: object) -> int:

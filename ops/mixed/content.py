@@ -1,4 +1,4 @@
-"""The bytes of each write follow from its tag and its sector. Tag 0 stands for zeros."""
+"""Derives the data of each write from its tag and sector. Tag 0 stands for zeros."""
 
 import random
 
@@ -12,7 +12,7 @@ _POOL += _POOL[:LONGEST]
 
 
 def content(tag: int, sectors: range) -> bytes:
-    """What the write with this tag puts into these sectors, of LONGEST bytes at most."""
+    """Returns the data of the write with this tag in these sectors; at most LONGEST bytes."""
     if not tag:
         return bytes(len(sectors) * SECTOR)
     start = (tag * _STRIDE + sectors.start * SECTOR) % _PRIME

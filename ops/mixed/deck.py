@@ -1,4 +1,4 @@
-"""Random order without luck: every card is drawn once before any is drawn again."""
+"""Random selection with full coverage: every card is drawn once before any is drawn again."""
 
 import random
 from collections.abc import Iterable
@@ -25,5 +25,5 @@ class Deck:
 
 
 def fork(rng: random.Random) -> random.Random:
-    """For another thread, or for a number of draws that depends on timing."""
+    """Returns a separate generator, for another thread or a timing-dependent number of draws."""
     return random.Random(rng.getrandbits(64))

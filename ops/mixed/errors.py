@@ -1,8 +1,8 @@
-"""The three ways in which something fails."""
+"""The three kinds of failure."""
 
 
 class Violation(Exception):
-    """The product broke a promise. Ends the run with exit code 1."""
+    """Ashlar violated a guarantee. Ends the run with exit code 1."""
 
 
 class Unavailable(Exception):
@@ -10,4 +10,4 @@ class Unavailable(Exception):
 
 
 class SetupError(Exception):
-    """The checker could not do its own part. Ends the run with exit code 2."""
+    """The test harness itself failed. Ends the run with exit code 2."""

@@ -62,7 +62,7 @@ def freeze_peers(s: Step) -> None:
 
 @step
 def hang_disks(s: Step) -> None:
-    """The longest time is beyond the limit of a request."""
+    """The longest hang exceeds the request timeout."""
     with s.load():
         for machine in _choose(s, SERVERS, 1, 2, 4):
             s.world.cluster.disks[machine].freeze()
@@ -93,7 +93,7 @@ def fill_file_systems(s: Step) -> None:
 
 @step
 def fill_devices(s: Step) -> None:
-    """A volume takes the space of two devices, and frees a little of it."""
+    """Fills two devices with one volume, and then frees up to 2 MiB."""
     task = s.task()
     server, spare = s.rng.choice(SERVERS), s.rng.choice([0, 1, 2]) * MIB
     task.command("volume", "create", "filler", "--size", DEVICE_BYTES, "--mirrors", 2,

@@ -1,4 +1,4 @@
-"""What each sector of a volume, snapshot or backup may hold."""
+"""The allowed contents of each sector of a volume, snapshot or backup."""
 
 import itertools
 from collections.abc import Iterable
@@ -21,7 +21,7 @@ class Image:
         return len(self.tags) * SECTOR
 
     def copy(self, size: int | None = None) -> "Image":
-        """A copy, cut or extended with zeros to the size."""
+        """Returns a copy, truncated or extended with zeros to the given size."""
         other = Image(0)
         other.tags = self.tags[:None if size is None else size // SECTOR]
         other.alternatives = {sector: tags for sector, tags in self.alternatives.items()
@@ -36,13 +36,13 @@ class Image:
         return self.alternatives.get(sector, NONE) | {self.tags[sector]}
 
     def put(self, sectors: range, tag: int) -> None:
-        """The sectors hold this tag and no other."""
+        """Records that the sectors must hold this tag."""
         self.tags[sectors.start:sectors.stop] = [tag] * len(sectors)
         for sector in self.uncertain(sectors):
             del self.alternatives[sector]
 
     def allow(self, sectors: Iterable[int], tags: frozenset[int]) -> None:
-        """The sectors may also hold one of these tags."""
+        """Records that the sectors may also hold one of these tags."""
         for sector in sectors:
             self.alternatives[sector] = self.alternatives.get(sector, NONE) | tags
 
@@ -59,7 +59,7 @@ class Image:
         return b"".join(parts)
 
     def differences(self, first: int, data: bytes) -> dict[int, bytes]:
-        """The sectors of the data that do not hold their expected tag."""
+        """Returns the sectors of the data that do not hold their expected tag."""
         expected = self.render(range(first, first + len(data) // SECTOR))
         if data == expected:
             return {}
@@ -67,7 +67,7 @@ class Image:
                 if data[at:at + SECTOR] != expected[at:at + SECTOR]}
 
     def observe(self, source: str, first: int, data: bytes) -> None:
-        """Checks what was read. From now on those sectors may hold nothing else."""
+        """Checks data that was read. Later reads of these sectors must return the same data."""
         wrong = {}
         for sector, found in self.differences(first, data).items():
             tag = matching(self.alternatives.get(sector, NONE), sector, found)
@@ -86,7 +86,7 @@ class Image:
 
 
 def matching(tags: Iterable[int], sector: int, found: bytes) -> int | None:
-    """The tag, if any, whose content in this sector is what was found."""
+    """Returns the tag, if any, whose content in this sector equals `found`."""
     return next((tag for tag in tags if content(tag, range(sector, sector + 1)) == found), None)
 
 

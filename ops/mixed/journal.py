@@ -1,4 +1,4 @@
-"""The history file of a run, and the counts of what has happened."""
+"""The history file of a run, and its event counters."""
 
 import collections
 import datetime

@@ -1,4 +1,4 @@
-"""One step's frame: clients and operations run while the step injects its fault."""
+"""Runs clients and operations in the background while a step injects its fault."""
 
 import contextlib
 import dataclasses
@@ -43,7 +43,7 @@ class Step:
 
     @contextlib.contextmanager
     def load(self, kill_commands: bool = False) -> Iterator[None]:
-        """The body runs in the middle of the operations. Afterwards heals and compares."""
+        """Runs the body under load, then ends all faults and checks the volumes' contents."""
         world, threads = self.world, self.world.threads
         healed, finished = threading.Event(), threading.Event()
         plan, attached = self._plan()
@@ -67,7 +67,7 @@ class Step:
         self.balance_volumes()
 
     def balance_volumes(self) -> None:
-        """Keeps their number within bounds; the oldest go first."""
+        """Keeps the number of volumes within bounds, deleting the oldest first."""
         world = self.world
         volumes = world.shared_volumes()
         world.threads.run_all(
@@ -98,7 +98,7 @@ class Step:
         self.world.journal.count("operations", name)
 
     def _start_snapshot_reader(self, finished: threading.Event) -> threading.Thread:
-        """A snapshot gives its bytes or an error, also while it is being deleted."""
+        """A snapshot must return correct data or an error, even while it is being deleted."""
         snapshots: list[tuple[str, Image]] = [
             (f"{volume.name}@{name}", image) for volume in self.world.shared_volumes()
             for name, image in volume.snapshots.items()]

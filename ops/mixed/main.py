@@ -1,9 +1,9 @@
 """Uses every feature at once on real processes, injects faults, and compares with a model.
 
-The run goes on until the minutes are over and every step and operation was reached. A seed fixes
+The run lasts until --minutes have passed and every step and operation has run. A seed fixes
 the steps, operations and their arguments, but not how threads and daemons interleave. Needs root.
 
-Exit code 0: all was checked and right. 1: the product broke a promise. 2: the check is incomplete.
+Exit codes: 0 if all checks passed, 1 if Ashlar violated a guarantee, 2 if the run is incomplete.
 """
 
 import argparse
@@ -70,7 +70,7 @@ def _parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--seed", type=int, required=True)
     parser.add_argument("--minutes", type=float, default=0, help="run at least this long")
     parser.add_argument("--partial", action="store_true",
-                        help="end when the minutes are over, even if not everything was drawn")
+                        help="stop after --minutes, even if some steps or operations have not run")
     parser.add_argument("--steps", type=subset(STEP_NAMES), default=STEP_NAMES, metavar="A,B",
                         help="only some of: " + ", ".join(STEP_NAMES))
     parser.add_argument("--operations", type=subset(OPERATION_NAMES), default=OPERATION_NAMES,

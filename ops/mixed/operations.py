@@ -1,4 +1,4 @@
-"""The product's features. A new feature joins the scenario as one function with @operation.
+"""One operation for each feature of Ashlar. To add a feature, write a function with @operation.
 
 An operation gets a Task and volumes that no other operation uses meanwhile. It runs its commands
 and updates the model. It creates what it needs, so it can be drawn at any time.
@@ -262,7 +262,7 @@ def restore_to_file(task: Task, volume: Volume) -> None:
 
 @operation()
 def full_backup(task: Task, volume: Volume) -> None:
-    """It must be restorable without any pack of the backup before it."""
+    """A full backup must be restorable without any pack of the previous backup."""
     store = task.name("store")
     _back_up(task, volume, store=store)
     earlier = _packs(task, volume, store, "*")
@@ -275,7 +275,7 @@ def full_backup(task: Task, volume: Volume) -> None:
 
 @operation(exclusive=True)
 def repair_backup(task: Task, volume: Volume) -> None:
-    """After a power cut all blocks may count as changed; then it starts over without a fault."""
+    """After a power cut all blocks may count as changed; the test then repeats without a fault."""
     store, zeroed = task.name("store"), task.rng.random() < 0.5
 
     def attempt() -> None:
@@ -326,7 +326,7 @@ def prune_backups(task: Task, volume: Volume) -> None:
 
 @operation()
 def scheduled_backup(task: Task, volume: Volume) -> None:
-    """The first runner is killed, mostly while it has the job."""
+    """The first runner is killed, usually while it runs the job."""
     world = task.world
     with Capture([volume]) as capture:
         with runner.running(world.cluster, world.threads, task.name("runner")) as first:
@@ -359,7 +359,7 @@ def drain(task: Task) -> None:
     server = task.rng.choice(SERVERS)
     task.command("server", "drain", server)
     task.await_healing()
-    task.world.threads.sleep(2)  # it is not awaited: a volume of four mirrors cannot leave
+    task.world.threads.sleep(2)  # the drain may never finish: a volume may have four mirrors
     task.command("server", "undrain", server)
 
 
@@ -438,7 +438,7 @@ def _packs(task: Task, volume: Volume, store: str, pattern: str) -> list[pathlib
 
 def _back_up(task: Task, volume: Volume, source: str | None = None, store: str = SHARED_STORE,
              full: bool = False) -> tuple[str, Image]:
-    """Saves a snapshot, or else the volume in use. Returns the backup's full name and content."""
+    """Backs up a snapshot, or else the live volume. Returns the backup's full name and content."""
     with Capture([volume]) as capture:
         row = task.command("backup", "create", f"{volume.name}@{source}" if source else volume.name,
                            *["--full"] * full, *_store(task, volume, store))["backups"][-1]

@@ -1,4 +1,4 @@
-"""Steps in which a machine goes back in time or exists twice."""
+"""Steps that restore a machine from an old disk image, or run a duplicate of it."""
 
 import contextlib
 import functools
@@ -35,7 +35,7 @@ def roll_back_device(s: Step) -> None:
 
 @step
 def roll_back_only_mirror(s: Step) -> None:
-    """The volume is not served until an override, and then holds what the image holds."""
+    """The volume is not served until an override, and then has the old image's contents."""
     world, cluster, task = s.world, s.world.cluster, s.task()
     volume = operations.create(task, on_one_server=True)
     world.reserved.add(volume.name)
@@ -100,7 +100,7 @@ def _roll_back_server(s: Step, running: bool, device_only: bool, others_away: bo
     checks.await_redundancy(world)
     world.threads.run_all([functools.partial(s.task().write, volume)
                            for volume in world.shared_volumes()])
-    if running:  # only the flushed positions in the tables show that such an image is old
+    if running:  # only the flushed positions in the metadata reveal that such an image is stale
         world.threads.sleep(2 * FLUSH_REPORT_SECONDS + world.commands.usual_seconds)
     _stop_redundant_server(s, server, s.rng.choice([signal.SIGTERM, signal.SIGKILL]))
     if others_away:
@@ -122,7 +122,7 @@ def _read_if_served(client: Client, server: str) -> None:
 
 
 def _stop_redundant_server(s: Step, server: str, number: int) -> None:
-    """Stops it at a time when it holds no extent's only in-sync mirror: that data would be lost."""
+    """Stops a server when it holds no extent's only in-sync mirror, whose data would be lost."""
     for _ in s.world.threads.poll():
         checks.await_redundancy(s.world)
         s.world.cluster.stop([server], number)

@@ -1,4 +1,4 @@
-"""Runners, which exist only while an operation needs them."""
+"""Backup runners, which run only while an operation needs them."""
 
 import contextlib
 import subprocess
@@ -11,7 +11,7 @@ from .threads import Threads
 
 @contextlib.contextmanager
 def running(cluster: Cluster, threads: Threads, name: str) -> Iterator["subprocess.Popen[bytes]"]:
-    """Yields a runner that the metadata group has accepted, and ends it afterwards."""
+    """Yields a runner that the metadata group has accepted, and stops it afterwards."""
     ready = cluster.scratch / f"{name}.ready"
     process = cluster.spawn("runner", "--metadata", METADATA, "runner", "--name", name,
                             "--ready-file", ready)

@@ -1,4 +1,4 @@
-"""What an operation is written with.
+"""The helpers that operations use to run commands and I/O.
 
 An action is tried once during the fault. If that fails, it is repeated after the fault until it
 succeeds. So every operation completes, and a seed leads to the same volumes whatever the timing.
@@ -58,7 +58,7 @@ class Task:
 
     def command(self, *words: object, done_if: str | None = None,
                 cleanup: Callable[[], object] = lambda: None) -> Json:
-        """`done_if` is the error code by which a repetition shows that an attempt took effect."""
+        """`done_if` is the error that, on a retry, shows that an earlier attempt took effect."""
         attempts = itertools.count()
 
         def attempt() -> Json:

@@ -51,7 +51,7 @@ class Threads:
         self.wait(lambda: False, seconds)
 
     def join(self, threads: Iterable[threading.Thread]) -> None:
-        """Needs no limit: all that a thread waits for has one."""
+        """Needs no timeout, because every wait inside the threads has one."""
         for thread in threads:
             while thread.is_alive():
                 self.check()

@@ -37,14 +37,14 @@ class Volume:
     def __init__(self, name: str, image: Image, encrypted: bool = False) -> None:
         self.name, self.encrypted = name, encrypted
         self.image = image  # has the new size as soon as growth is requested
-        self.size = image.size  # has it when growth is confirmed
+        self.size = image.size  # changes when growth is confirmed
         self.snapshots: dict[str, Image] = {}  # oldest first
         self.power_may_fail = False
         self.lock = threading.RLock()
         self.in_flight: list[Change] = []
         self.listeners: list[Callable[["Volume", Change], None]] = []
-        self._unflushed: dict[int, frozenset[int]] = {}  # what a power cut may bring back
-        self._unreported_loss: int | None = None  # a sector where that has happened
+        self._unflushed: dict[int, frozenset[int]] = {}  # old tags that a power cut may restore
+        self._unreported_loss: int | None = None  # a reverted sector, until a flush fails
 
     def request(self, kind: str, sectors: range, fua: bool = False) -> Change:
         with self.lock:

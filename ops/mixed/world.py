@@ -1,4 +1,4 @@
-"""Everything that a run consists of: the cluster, and the models of its volumes."""
+"""The state of a run: the cluster, and the models of its volumes."""
 
 import pathlib
 import random
@@ -21,7 +21,7 @@ class World:
         self.cluster = Cluster(launcher, scratch, out, self.threads, rng)
         self.commands = Commands(launcher, self.journal, self.threads)
         self.volumes: dict[str, Volume] = {}
-        self.reserved: set[str] = set()  # volumes that a step keeps to itself
+        self.reserved: set[str] = set()  # volumes that one step uses exclusively
         self.power_may_fail = False  # new volumes inherit it
 
     def shared_volumes(self) -> list[Volume]:
@@ -29,7 +29,7 @@ class World:
         return [self.volumes[name] for name in sorted(self.volumes) if name not in self.reserved]
 
     def expect_power_cut(self) -> None:
-        """Holds for each volume until it has been flushed and read again."""
+        """Allows each volume to lose unflushed writes, until it is flushed and read again."""
         self.power_may_fail = True
         for volume in self.volumes.values():
             volume.power_may_fail = True

@@ -1,1 +1,1 @@
-"""The parts of ops/s3-test."""
+"""The modules of ops/s3-test."""

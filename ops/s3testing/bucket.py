@@ -1,4 +1,4 @@
-"""The test's own access to a bucket, past the proxy."""
+"""The test's direct access to a bucket, which bypasses the proxy."""
 
 import base64
 import hashlib

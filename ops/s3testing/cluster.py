@@ -1,4 +1,4 @@
-"""One metadata peer and one server, and the command line."""
+"""Runs one metadata peer, one server, and ashlar commands."""
 
 import itertools
 import os

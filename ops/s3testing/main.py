@@ -1,4 +1,4 @@
-"""Options, the network namespace, and the run of the scenarios."""
+"""Parses the options, enters a network namespace, and runs the scenarios."""
 
 import argparse
 import contextlib

@@ -1,4 +1,4 @@
-"""Child processes, waiting and failing."""
+"""Helpers for child processes, polling and assertions."""
 
 import pathlib
 import subprocess
@@ -9,7 +9,7 @@ LIMIT = 300  # seconds; only detects a hang
 
 
 class Failed(Exception):
-    """A check failed, or the test could not do its own part."""
+    """A check failed, or the test's own setup failed."""
 
 
 def check(condition: object, message: str) -> None:
@@ -25,7 +25,7 @@ def await_true(what: str, condition: Callable[[], object]) -> None:
 
 
 class Process:
-    """Prints into a log, and does not outlive the thread that started it."""
+    """A child process that writes to a log file, and is killed when its parent thread exits."""
 
     def __init__(self, words: Sequence[object], log: pathlib.Path, env: dict[str, str]) -> None:
         self._line, self._log = " ".join(map(str, words)), log
@@ -50,7 +50,7 @@ class Process:
         return self.output()
 
     def fails(self, *causes: str) -> None:
-        """It must end with 1, and print all the causes."""
+        """Checks that the process exits with code 1 and prints all the causes."""
         code = self.exit_code()
         check(code == 1 and all(cause in self.output() for cause in causes),
               f"{self._line} must fail with {causes}, but ended with {code}: {self.output()}")

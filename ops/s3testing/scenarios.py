@@ -1,4 +1,4 @@
-"""The scenarios. Each has a store of its own."""
+"""The scenarios. Each uses its own backup store."""
 
 import dataclasses
 import re
@@ -137,7 +137,7 @@ def prune_and_create_together(setup: Setup) -> None:
     first_packs = store.keys("/packs/")
     content = cluster.overwrite("small", 8)
 
-    # Its packs are stored, and no root names them yet.
+    # Pause a backup when its packs are stored, but no root object references them yet.
     root = store.proxy.inject(Fault.HOLD, ROOT_PUT, times=1000)
     create = store.backup("create", "small")
     create.runs_until("it writes its root", lambda: root.hits)

@@ -29,7 +29,7 @@ def fetch() -> None:
 
 
 class Minio:
-    """Its bucket is versioned, and has Object Lock with a default retention."""
+    """A MinIO server. Its bucket is versioned, and has Object Lock with a default retention."""
 
     def __init__(self, scratch: pathlib.Path, logs: pathlib.Path) -> None:
         self.bucket = Bucket(9001)
@@ -51,7 +51,7 @@ class Minio:
 
 
 class Garage:
-    """It ignores If-None-Match on a PUT."""
+    """A Garage server, which ignores If-None-Match on a PUT."""
 
     def __init__(self, scratch: pathlib.Path, logs: pathlib.Path) -> None:
         self.bucket = Bucket(9002)

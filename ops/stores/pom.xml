@@ -33,12 +33,12 @@
       <artifactId>apache5-client</artifactId>
     </dependency>
     <dependency>
-      <!-- Assumed roles and web identities. -->
+      <!-- For credentials from assumed roles and web identities. -->
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
     </dependency>
     <dependency>
-      <!-- The SDK loads this and the next for a profile with single sign-on. -->
+      <!-- The SDK loads sso and ssooidc for a profile that uses single sign-on. -->
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sso</artifactId>
       <scope>runtime</scope>

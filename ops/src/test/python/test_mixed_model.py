@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The model of ops/faults mixed accepts what the promises allow, and nothing else."""
+"""Checks that the model of ops/faults mixed accepts exactly what Ashlar's guarantees allow."""
 
 import pathlib
 import random

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The cluster of ops/faults and ops/guest-test is stopped whenever SIGTERM arrives."""
+"""Checks that ops/faults and ops/guest-test stop their cluster whenever SIGTERM arrives."""
 
 import pathlib
 import signal

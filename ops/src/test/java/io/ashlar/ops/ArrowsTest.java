@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** The arrows of the layout: ops -> dataplane -> metadata.api -> common, seen from the top. */
+/** Enforces the dependency order of packages, above all: ops, dataplane, metadata.api, common. */
 @AnalyzeClasses(packages = "io.ashlar", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArrowsTest {
 

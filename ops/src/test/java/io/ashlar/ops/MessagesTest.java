@@ -11,7 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Messages for people say what has failed with {@code Reason}, not with the names of classes. */
+/**
+ * Checks that messages describe a failure with {@code Reason}, not with an exception's class name.
+ */
 class MessagesTest {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

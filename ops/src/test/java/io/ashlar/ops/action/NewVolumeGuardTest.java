@@ -9,7 +9,7 @@ import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 import org.junit.jupiter.api.Test;
 
-/** Restoring to a new volume that ends in the middle. */
+/** Tests the cleanup of a new volume when the restore into it is interrupted. */
 class NewVolumeGuardTest {
 
     private final StorageException cause =

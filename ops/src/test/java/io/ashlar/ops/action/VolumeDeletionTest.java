@@ -10,7 +10,7 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 import org.junit.jupiter.api.Test;
 
-/** Deleting a volume whose last client has just left. */
+/** Tests the deletion of a volume whose last client has just detached. */
 class VolumeDeletionTest {
 
     private static final Answer IN_USE = new Answer.Rejected(ErrorCode.IN_USE, "by server-1");
@@ -18,7 +18,7 @@ class VolumeDeletionTest {
     private final Group group = new Group();
     private int pauses;
 
-    /** Its lease ends after so many requests. */
+    /** A fake metadata group in which the lease ends after {@code rejections} requests. */
     private static final class Group implements MetadataClient {
         Answer first = IN_USE;
         int rejections;

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server with a Java agent, and without {@code --metrics}. */
+/** Tests a server that runs with a Java agent and without {@code --metrics}. */
 @ExtendWith(OnSharedCluster.class)
 class AgentIT {
 
-    /** With {@code AOTMode=on} a JVM ends if it cannot use its cache. */
+    /** With {@code AOTMode=on}, the JVM exits if it cannot use its AOT cache. */
     @Test
     void startsFromItsCacheAndExportsItsMetrics(LocalCluster cluster, @TempDir Path scratch)
             throws IOException {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every process is killed; they come back in the worst order, servers before whom they need. */
+/** Kills all processes and restarts them in the worst order: servers before metadata peers. */
 @Tag("long")
 class AllKilledIT {
 

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Waits for what another process does. */
+/** Polls for a condition that depends on another process. */
 final class Await {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
@@ -15,8 +15,8 @@ final class Await {
     private Await() {}
 
     /**
-     * Looks until the condition holds, and returns what was seen then; fails the test with what was
-     * seen last when the limit is over.
+     * Polls until a value meets the condition, and returns that value. On timeout, fails the test
+     * with the last value.
      */
     static <T> T until(String what, Duration limit, Supplier<T> look, Predicate<T> condition) {
         long deadline = System.nanoTime() + limit.toNanos();

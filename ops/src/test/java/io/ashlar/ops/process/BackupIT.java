@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Volumes are saved to a directory and come back as they were. */
+/** Backs up volumes to a directory, restores them, and compares their contents. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class BackupIT {
@@ -111,7 +111,9 @@ class BackupIT {
         io("new", "read -P 0 200M 512k", "read -P 2 205312k 512k");
     }
 
-    /** Earlier releases recorded such a size if the volume grew while the snapshot was planned. */
+    /**
+     * Earlier releases recorded too small a size if the volume grew while its snapshot was pending.
+     */
     @Test
     void aBaseWhoseSnapshotWasRecordedTooSmallHidesNothing() {
         cluster.ashlar("snapshot", "create", "db@first");
@@ -263,7 +265,7 @@ class BackupIT {
         }
     }
 
-    /** Where a file may have 8 MiB, the store takes a part of the backup and then no more. */
+    /** A file size limit of 8 MiB makes the store fail after a part of the backup is written. */
     @Test
     void aStoreThatFailsInTheMiddleLeavesNothing() throws IOException {
         byte[] noise = new byte[12 << 20];

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code ops/s3-test}: the backup commands against MinIO and Garage, behind a proxy that injects
- * faults. Logs stay in {@code target/s3-test}.
+ * Runs {@code ops/s3-test}: the backup commands against MinIO and Garage, behind a proxy that
+ * injects faults. Logs are kept in {@code target/s3-test}.
  */
 @Tag("long")
 class BackupS3IT {

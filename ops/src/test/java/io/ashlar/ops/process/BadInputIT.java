@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Wrong requests get a clear answer, and the daemons live on. */
+/** Checks that invalid requests get a clear error and do not crash the daemons. */
 @Tag("long")
 class BadInputIT {
 
@@ -41,7 +41,7 @@ class BadInputIT {
         cluster.close();
     }
 
-    /** All six processes run, and a good client is served. */
+    /** Checks that all six processes still run and that a valid client is served. */
     @AfterEach
     void everythingServes() {
         assertEquals(6, cluster.env().get("pids").size());
@@ -66,7 +66,7 @@ class BadInputIT {
         refused("absent", "volume", "delete", "absent");
     }
 
-    /** One line that names the thing; a daemon may have logged before. */
+    /** Expects one error line that contains {@code thing}. A daemon's log lines may precede it. */
     private static void refused(String thing, String... words) {
         String answer = cluster.ashlarFails(words);
 
@@ -94,7 +94,9 @@ class BadInputIT {
                 taken);
     }
 
-    /** Here for want of a part of Java; what else runs in it would keep the process alive. */
+    /**
+     * A missing Java module breaks start-up. Threads already started must not keep the JVM alive.
+     */
     @Test
     void aDaemonThatBreaksAtItsStartEnds(@TempDir Path scratch) throws IOException {
         int port;
@@ -165,7 +167,7 @@ class BadInputIT {
         try {
             in.readAllBytes();
         } catch (IOException reset) {
-            // The other side hung up on us with our garbage unread: as good as an end.
+            // The daemon closed the connection with our data unread. The reset counts as a close.
             assertTrue(reset.toString().contains("reset"), reset.toString());
         }
     }

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** Debian's Chromium without a screen, told what to do by its driver (W3C WebDriver). */
+/** Debian's Chromium in headless mode, controlled through chromedriver (W3C WebDriver). */
 final class Browser implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -46,9 +46,9 @@ final class Browser implements AutoCloseable {
         List<String> options =
                 new ArrayList<>(List.of("--headless=new", "--disable-gpu", "--hide-scrollbars"));
         if ("root".equals(System.getProperty("user.name"))) {
-            options.add("--no-sandbox"); // Chromium has none for root
+            options.add("--no-sandbox"); // Chromium's sandbox does not run as root
         }
-        // A window has a least width, a screen has none.
+        // A window has a minimum width; an emulated screen does not.
         Map<String, ?> screen =
                 Map.of("width", width, "height", height, "pixelRatio", 1, "mobile", false);
         String sessions = "http://127.0.0.1:" + port + "/session";
@@ -71,7 +71,7 @@ final class Browser implements AutoCloseable {
         this.session = sessions + "/" + made.get("sessionId").asText();
     }
 
-    /** Starts one, or skips the test where it is missing. */
+    /** Starts a browser. If Chromium is missing, skips the test, or fails it in CI. */
     static Browser start(int width, int height) {
         Program.require("chromium", "chromium");
         Program.require("chromedriver", "chromium-driver");
@@ -102,19 +102,19 @@ final class Browser implements AutoCloseable {
         send(session + "/url", Map.of("url", uri));
     }
 
-    /** The value of an expression on the page. */
+    /** Evaluates a JavaScript expression on the page. */
     JsonNode value(String expression) {
         return send(
                 session + "/execute/sync",
                 Map.of("script", "return " + expression, "args", List.of()));
     }
 
-    /** The text that somebody sees there. */
+    /** Returns the visible text of the first element that matches a CSS selector. */
     String text(String selector) {
         return value("document.querySelector('" + selector + "').innerText").asText();
     }
 
-    /** Types on the keyboard; keys without a character are those of WebDriver. */
+    /** Types on the keyboard. Special keys use WebDriver's code points. */
     void type(String keys) {
         List<Map<String, String>> actions = new ArrayList<>();
         keys.codePoints()
@@ -130,7 +130,9 @@ final class Browser implements AutoCloseable {
                         List.of(Map.of("type", "key", "id", "keys", "actions", actions))));
     }
 
-    /** What the browser complained of: errors of scripts, and what its rules have stopped. */
+    /**
+     * Returns the browser's console messages, such as script errors and security policy violations.
+     */
     List<String> complaints() {
         List<String> complaints = new ArrayList<>();
         for (JsonNode entry : send(session + "/se/log", Map.of("type", "browser"))) {
@@ -139,7 +141,7 @@ final class Browser implements AutoCloseable {
         return complaints;
     }
 
-    /** For people to look at. */
+    /** Saves a screenshot for manual inspection. */
     void picture(Path file) {
         try {
             HttpResponse<String> answer =
@@ -157,7 +159,7 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Ends the browser, then its driver. */
+    /** Closes the browser, then stops its driver. */
     @Override
     public void close() {
         try {

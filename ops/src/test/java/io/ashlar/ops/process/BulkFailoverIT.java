@@ -19,12 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The client behind backups, restores and reverts goes on when its server is gone. */
+/**
+ * Checks that the NBD client of backups, restores and reverts fails over when its server is lost.
+ */
 @Tag("long")
 @ExtendWith(OnSharedCluster.class)
 class BulkFailoverIT {
 
-    /** More than sockets hold: a thread is stuck in sending when its server freezes. */
+    /** Exceeds the socket buffers, so that a sending thread blocks when its server freezes. */
     private static final int SIZE = 24 << 20;
 
     private static BulkClient attach(LocalCluster cluster, String name, Runnable confirm) {

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Certificates of a cluster and of its clients, made by openssl. */
+/** Creates certificates for a cluster and its clients with openssl. */
 final class Certificates {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -19,7 +19,7 @@ final class Certificates {
         this.root = root;
     }
 
-    /** An authority for daemons, one for clients, and the daemons' certificate for 127.0.0.1. */
+    /** Creates a CA for daemons, a CA for clients, and the daemons' certificate for 127.0.0.1. */
     static Certificates make(Path root) {
         Certificates made = new Certificates(root);
         made.authority(made.daemons(), "ca", "cluster");
@@ -28,17 +28,17 @@ final class Certificates {
         return made;
     }
 
-    /** The daemons get another key and certificate, in the place of those that they have. */
+    /** Replaces the daemons' key and certificate with new ones. */
     void renew() {
         signed(daemons(), "", "ca", "daemon");
     }
 
-    /** What {@code --tls} takes. */
+    /** Returns the directory to pass to {@code --tls}. */
     Path daemons() {
         return directory("daemons");
     }
 
-    /** What a libnbd client takes that proves to have this name. */
+    /** Creates the certificate directory of a libnbd client that authenticates with this name. */
     Path client(String name) {
         Path home = directory(name);
         signed(home, "client-", "client-ca", name);

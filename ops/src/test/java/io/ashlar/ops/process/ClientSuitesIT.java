@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The clients that people use, against three mirrors in six processes: what goes in at one server
- * is asked for at another, so that every suite is served both ways.
+ * Runs common NBD clients against three mirrors in six processes. Data is written through one
+ * server and read through another, so that each suite covers both local and forwarded I/O.
  */
 @ExtendWith(OnSharedCluster.class)
 class ClientSuitesIT {
@@ -78,7 +78,7 @@ class ClientSuitesIT {
                         + " assert h.pread(5000, 70000) == bytes(5000)");
     }
 
-    /** What nbdsh runs, with the interpreter that Debian's libnbd is installed for. */
+    /** Runs an nbdsh script with the interpreter for which Debian installs libnbd. */
     private static void nbdsh(String uri, String script) {
         run("/usr/bin/python3", "-mnbd", "-u", uri, "-c", script);
     }

@@ -2,10 +2,10 @@ package io.ashlar.ops.process;
 
 import java.util.List;
 
-/** Small clients over libnbd. */
+/** Small libnbd clients. */
 final class Clients {
 
-    // Debian's own interpreter: the one that python3-libnbd is installed for.
+    // Debian installs python3-libnbd for this interpreter only.
     private static final String PYTHON = "/usr/bin/python3";
 
     private static final String IDLE =
@@ -19,7 +19,7 @@ final class Clients {
 
     private Clients() {}
 
-    /** Attaches, and stays attached without a request until it is closed. */
+    /** Starts a client that attaches and then stays idle until it is closed. */
     static Program idle(String uri) {
         return Program.start(List.of(PYTHON, "-c", IDLE, uri));
     }

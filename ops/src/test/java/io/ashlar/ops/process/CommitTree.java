@@ -11,7 +11,7 @@ final class CommitTree {
     private CommitTree() {}
 
     /**
-     * Their root; requires the commit in this clone.
+     * Builds a commit, which must be in this clone, and returns the root of its source tree.
      *
      * @param what {@code launcher} or {@code package}
      */

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The web page in a real browser, over real trouble. */
+/** Tests the web console in a real browser, on a cluster with real faults. */
 @Tag("long")
 class ConsoleIT {
 
@@ -34,7 +34,10 @@ class ConsoleIT {
     private static final String ENTER = "\uE007";
     private static final Path PICTURES = Path.of("target", "console");
 
-    /** Volumes, rows that are drawn at once, and bytes that the list may take on its way. */
+    /**
+     * The number of volumes. The next two are the rows drawn at once and the download limit in
+     * bytes.
+     */
     private static final int MANY = 10_000;
 
     private static final int DRAWN = 200;
@@ -55,7 +58,7 @@ class ConsoleIT {
             assertTrue(troubles.contains("server-2 is down: db has reduced redundancy"), troubles);
             assertTrue(troubles.contains("Restart server-2."), troubles);
 
-            // '/' leads to the filter, Tab from there to the volume's name, Enter opens it.
+            // '/' focuses the filter, Tab moves to the volume's name, and Enter opens the volume.
             browser.type("/db\t" + ENTER);
             awaitText(browser, ".detail", "unreachable");
             assertEquals(400, browser.value("document.documentElement.scrollWidth").asInt());
@@ -121,7 +124,7 @@ class ConsoleIT {
         }
     }
 
-    /** In memory, with one volume of this name among many. */
+    /** Returns an in-memory metadata group with many volumes, one of which has this name. */
     private static MetadataClient group(String name) {
         Catalog catalog = new Catalog(new ClusterId(new UUID(1, 2)));
         for (int i = 1; i <= 3; i++) {

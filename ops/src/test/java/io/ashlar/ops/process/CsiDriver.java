@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/** A driver as a process of its own, and a client of its socket. */
+/** A CSI driver in its own process, and a gRPC client connected to its socket. */
 final class CsiDriver implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -42,7 +42,7 @@ final class CsiDriver implements AutoCloseable {
                 "load the modules fuse and loop");
     }
 
-    /** Starts one for a node; what it keeps is in that directory. */
+    /** Starts a driver for a node, with its socket and state in the given directory. */
     static CsiDriver start(LocalCluster cluster, Path directory, String node, String... options) {
         Path socket = directory.resolve(node + ".sock");
         Path ready = directory.resolve(node + ".ready");
@@ -67,17 +67,17 @@ final class CsiDriver implements AutoCloseable {
         return new CsiDriver(directory, process, rpc.connect(socket, LIMIT));
     }
 
-    /** A place for a volume on the node. */
+    /** Returns a path on the node at which a volume can be staged or published. */
     Path at(String name) {
         return directory.resolve(name);
     }
 
-    /** A good call. */
+    /** Makes a call that must succeed. */
     <A extends Record> A call(String method, Record request, Class<A> answer) {
         return Messages.decode(answer, client.call("csi.v1." + method, Messages.encode(request)));
     }
 
-    /** How a call fails that has to. */
+    /** Makes a call that must fail, and returns its status. */
     Status refused(String method, Record request) {
         return assertThrows(
                         CallFailure.class,
@@ -99,7 +99,7 @@ final class CsiDriver implements AutoCloseable {
                 Optional.of(new Access(mode)));
     }
 
-    /** What a failed test leaves behind: mounts, storage daemons, loop devices. */
+    /** Removes the mounts, storage daemons and loop devices that a failed test leaves behind. */
     private static final String CLEAN =
             """
             grep -o " $0/[^ ]*" /proc/mounts | sort -r | xargs -r umount --lazy

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life of a volume as Kubernetes has it, over the driver's socket. */
+/** Takes volumes through their Kubernetes life cycle with calls to the CSI driver's socket. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class CsiIT {
@@ -67,7 +67,7 @@ class CsiIT {
         }
     }
 
-    /** A file system of a copy has the id of its source: both are to be had on one node. */
+    /** A clone has the file system UUID of its source. One node must be able to mount both. */
     @Test
     void aCopyIsMountedBesideItsSourceAndFillsItsVolume(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
@@ -90,7 +90,7 @@ class CsiIT {
         }
     }
 
-    /** As monitoring agents do that see the whole machine: they have mounts of their own. */
+    /** Another process keeps the mount in its own mount namespace, as monitoring agents do. */
     @Test
     void whatAPodWroteIsThereThoughAnotherHoldsItsMount(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
@@ -114,7 +114,7 @@ class CsiIT {
         }
     }
 
-    /** Without its journal a file system shows torn files. */
+    /** A file system that is mounted without replaying its journal can show incomplete files. */
     @Test
     void readersGetAFileSystemThatIsWhole(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
@@ -148,7 +148,9 @@ class CsiIT {
         }
     }
 
-    /** A controller that ended too early has grown the volume and told nobody. */
+    /**
+     * Simulates a controller that crashed after growing the volume, before notifying its clients.
+     */
     @Test
     void growthIsHeardOfWhenItIsAskedForAgain(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
@@ -201,7 +203,7 @@ class CsiIT {
         return made.volume().orElseThrow().id();
     }
 
-    /** Publishes a volume to a node; what the node is told. */
+    /** Publishes a volume to a node, and returns the publish context for that node. */
     private static Map<String, String> publish(
             CsiDriver driver, String volume, String node, Capability use) {
         return driver.call(
@@ -244,7 +246,9 @@ class CsiIT {
                 Done.class);
     }
 
-    /** The calls of a node's death: nobody asks the old node, which wakes up later. */
+    /**
+     * Makes the calls that follow a node failure: none goes to the old node, which resumes later.
+     */
     @Test
     void aNodeThatWasFrozenNeverWritesAgain(LocalCluster cluster, @TempDir Path scratch)
             throws Exception {
@@ -277,7 +281,7 @@ class CsiIT {
         }
     }
 
-    /** How a second place is refused where nobody is to write. */
+    /** Returns the status with which a read-only publish at a second path is refused. */
     private static Status toRead(CsiDriver driver, String volume) {
         return driver.refused(
                 "Node/NodePublishVolume",
@@ -291,7 +295,7 @@ class CsiIT {
                         Map.of()));
     }
 
-    /** Writes the same letter over and over, past all caches, until that fails. */
+    /** Fills the disk with one letter repeatedly, with direct I/O, until a write fails. */
     private static Program writing(Path disk, char letter) {
         return Program.start(
                 List.of("sh", "-c", "while " + filling(disk, letter) + "; do :; done"));
@@ -315,7 +319,9 @@ class CsiIT {
                 .replace("\0", "");
     }
 
-    /** Which letters there are on the whole disk. */
+    /**
+     * Returns the contents of the disk, with each run of one letter shortened to a single letter.
+     */
     private static String contents(Path disk) {
         return Program.run(
                 LIMIT,

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the specification says that a driver must do with requests, without a mount. */
+/** Checks the CSI specification's rules for handling requests, without mounting anything. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class CsiRulesIT {
@@ -218,7 +218,7 @@ class CsiRulesIT {
         return new Volume.Source(Optional.empty(), Optional.of(new Volume.OfVolume(id)));
     }
 
-    /** Page by page. */
+    /** Lists all volumes, in pages of at most {@code most} entries. */
     private static List<String> volumes(CsiDriver driver, int most) {
         List<String> names = new ArrayList<>();
         String next = "";
@@ -266,7 +266,7 @@ class CsiRulesIT {
         }
     }
 
-    /** Calls that ended too early leave snapshots of which no caller knows. */
+    /** Interrupted calls leave temporary snapshots behind that no caller knows about. */
     @Test
     void whatCopyingLeftBehindKeepsNoVolume(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
@@ -283,7 +283,7 @@ class CsiRulesIT {
         }
     }
 
-    /** With one nothing is provisioned before nodes say where they are. */
+    /** With topology enabled, nothing is provisioned until the nodes have reported their zones. */
     @Test
     void thereIsNoTopologyUnasked(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {
@@ -326,7 +326,7 @@ class CsiRulesIT {
         return driver.call("Controller/GetCapacity", question, Capacity.class).available();
     }
 
-    /** Each server of the cluster is a zone of its name. */
+    /** Each server of the test cluster is in its own zone, which has the server's name. */
     @Test
     void topologyKeepsPodsWhereServersAre(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "server-2", "--topology")) {
@@ -382,7 +382,7 @@ class CsiRulesIT {
         }
     }
 
-    /** Its Kubernetes may be gone. */
+    /** The Kubernetes cluster that published the volume may no longer exist. */
     @Test
     void aVolumeIsTakenBackByHand(LocalCluster cluster, @TempDir Path scratch) {
         try (CsiDriver driver = CsiDriver.start(cluster, scratch, "node-a")) {

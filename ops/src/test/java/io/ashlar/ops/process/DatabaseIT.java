@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * PostgreSQL has its tables on one volume and its log on another. While it works, and servers die,
- * snapshots show both at one instant; each is cloned, and a database starts there and is sound.
- * {@code -Dashlar.snapshots=50} takes so many.
+ * Runs PostgreSQL with its tables on one volume and its write-ahead log on another. Group snapshots
+ * are taken under load while servers are killed. Each is cloned, and the database must start on the
+ * clones and be consistent. {@code -Dashlar.snapshots=50} sets the number of snapshots.
  */
 @Tag("long")
 class DatabaseIT {
@@ -44,7 +44,7 @@ class DatabaseIT {
         return Program.run(LIMIT, command);
     }
 
-    /** The volumes of one database, each where it is looked for. */
+    /** The two volumes of one database, mounted where the database script expects them. */
     private record Mounted(Path base) implements AutoCloseable {
 
         static Mounted at(LocalCluster cluster, Path base, String tables, String log)
@@ -73,7 +73,7 @@ class DatabaseIT {
 
     @Test
     void everySnapshotIsASoundDatabase() throws IOException {
-        // Its user must reach it, and the path of a socket is short.
+        // The postgres user needs access to the directory, and a socket path must be short.
         Path home = Files.createTempDirectory("ashlar-database-");
         Program.run(LIMIT, "chmod", "755", home.toString());
         try (LocalCluster cluster = LocalCluster.start("database", SERVERS)) {
@@ -97,7 +97,7 @@ class DatabaseIT {
         }
     }
 
-    /** Taken while a server is dead; returns how often the tables had changed by then. */
+    /** Takes and checks a snapshot while a server is down; returns its number of transactions. */
     private static long snapshot(LocalCluster cluster, Path copy, int number, long before)
             throws IOException {
         String server = "server-" + (1 + number % SERVERS);

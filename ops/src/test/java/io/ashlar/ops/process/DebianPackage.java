@@ -8,18 +8,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Packages to install: that of this build, and that of an earlier commit. */
+/** Provides the Debian packages of this build and of an earlier commit. */
 final class DebianPackage {
 
     /**
-     * The first with the start-up cache whose launcher does not end at random. {@code .ci/run}
-     * reads it from here.
+     * The first commit that has the AOT cache and whose launcher does not exit intermittently.
+     * {@code .ci/run} reads the hash from this file.
      */
     private static final String EARLIER = "37169b02f2e324b5d9abe867a6c27251e91a5c51";
 
     private DebianPackage() {}
 
-    /** Skips or fails the test where it has not been made. */
+    /** Returns this build's package. If it is missing, skips the test, or fails it in CI. */
     static Path current() {
         List<Path> made = in(Path.of("target"));
         Program.require(
@@ -28,7 +28,7 @@ final class DebianPackage {
         return made.getFirst();
     }
 
-    /** Made once under {@code target/released}; skips the test in a clone that lacks the commit. */
+    /** Builds the earlier package once under {@code target/released}. Requires the commit. */
     static Path earlier() {
         Path tree = CommitTree.built("package", EARLIER);
         return in(tree.resolve("ops/target")).getFirst();

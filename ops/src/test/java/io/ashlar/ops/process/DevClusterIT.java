@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The first minutes of a new user; the steps and checks are in the script. */
+/** Tests a new user's first commands with {@code ashlar dev}. The checks are in the script. */
 class DevClusterIT {
 
     @Test

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole cluster is gone; each device alone still gives the volume back. */
+/** Checks that a volume can be exported from any single device after the cluster is lost. */
 @Tag("long")
 class DeviceExportIT {
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Volumes whose devices tell nothing without a master key. */
+/** Tests encrypted volumes, whose devices reveal no data without a master key. */
 @Tag("long")
 class EncryptionIT {
 
@@ -63,7 +63,7 @@ class EncryptionIT {
         assertEquals(-1, Files.mismatch(image, copy), uri);
     }
 
-    /** Whether a file of a server's device has a text. */
+    /** Returns whether any file of a server's device contains the text. */
     private static boolean found(LocalCluster cluster, String server, String text) {
         return !Program.run(
                         LIMIT,
@@ -147,7 +147,7 @@ class EncryptionIT {
                     secret.toString(),
                     cluster.uri("server-1", "secret"));
 
-            // One server has another key under that name: the others serve its clients.
+            // One server has a wrong key under that name. The other servers serve its clients.
             Files.writeString(keys, WRONG);
             cluster.restart("server-1");
             Files.writeString(keys, NEW);
@@ -159,7 +159,7 @@ class EncryptionIT {
             }
             String uri = cluster.uri("server-1", "secret");
             String refusal =
-                    Program.runToFailure(LIMIT, "qemu-img", "info", uri); // it shows the reason
+                    Program.runToFailure(LIMIT, "qemu-img", "info", uri); // prints the reason
             assertTrue(refusal.contains("master key '2027'"), refusal);
             Program.runToFailure(LIMIT, "nbdcopy", secret.toString(), uri);
 
@@ -220,7 +220,7 @@ class EncryptionIT {
             cluster.ashlar(with(masterKey, export));
             assertEquals(-1, Files.mismatch(secret, scratch.resolve("exported")));
 
-            // The next takeover renews what lies beside the mirrors.
+            // The next takeover updates the wrapped key that is stored with the mirrors.
             cluster.restart("server-1");
             Files.writeString(keys, NEW + OLD);
             hangUp(cluster, "2026", "2027");
@@ -241,7 +241,7 @@ class EncryptionIT {
         return Stream.concat(Stream.of(words), Stream.of(options)).toArray(String[]::new);
     }
 
-    /** All servers read the file again, and find these keys. */
+    /** Sends SIGHUP to all servers, and waits until they have loaded these master keys. */
     private static void hangUp(LocalCluster cluster, String... names) {
         for (String server : SERVERS) {
             cluster.hangUp(server, "SIGHUP: now in use: " + names.length + " master key");

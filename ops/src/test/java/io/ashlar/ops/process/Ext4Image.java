@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
-/** A real ext4 file system in a file, full of files that do not compress. */
+/** Builds an image file with a real ext4 file system that contains incompressible files. */
 final class Ext4Image {
 
     private static final int FILE_MIB = 8;
@@ -16,11 +16,11 @@ final class Ext4Image {
     private Ext4Image() {}
 
     /**
-     * Makes one.
+     * Creates an image and returns its path.
      *
-     * @param directory where the image and its source files go
-     * @param contentMib how much is in its files
-     * @param imageMib its size
+     * @param directory the directory for the image and its source files
+     * @param contentMib the total size of the files
+     * @param imageMib the size of the image
      */
     static Path make(Path directory, int contentMib, int imageMib) {
         Path source = directory.resolve("source");

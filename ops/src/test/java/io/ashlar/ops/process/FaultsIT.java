@@ -18,11 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * One scenario of each kind in {@code ops/faults}: no acknowledged write lost, every history
- * linearizable, all mirrors identical (P1 to P4, P7, P9, P10). Whatever comes of it, {@code
- * target/faults} keeps the histories, with a time line and the longest stall of each scenario, and
- * {@code summary.txt} and {@code summary.json} of all; the test's output names them. {@code
- * .ci/release} runs all scenarios, and checks their stall targets.
+ * Runs one scenario of each kind in {@code ops/faults}, and checks that no acknowledged write is
+ * lost, every history is linearizable, and all mirrors are identical (P1 to P4, P7, P9, P10).
+ *
+ * <p>Whether it passes or fails, {@code target/faults} keeps each scenario's history, timeline and
+ * longest stall, and the overall {@code summary.txt} and {@code summary.json}. {@code .ci/release}
+ * runs all scenarios and checks their stall targets.
  */
 @Tag("long")
 class FaultsIT {
@@ -54,7 +55,7 @@ class FaultsIT {
         command.addAll(SCENARIOS);
         Path summary = KEPT.resolve("summary.json");
         Files.deleteIfExists(summary);
-        // Before anything can go wrong, so that it is in the report of a failure, too.
+        // Printed first, so that the report of a failure includes it.
         System.out.println("histories and reports: " + KEPT + ", first of all summary.txt");
         try (Program faults = Program.start(command)) {
             String printed = faults.end(LIMIT);

@@ -2,7 +2,7 @@ package io.ashlar.ops.process;
 
 import org.junit.jupiter.api.Test;
 
-/** The fault suites leave no daemon behind. The tests are in Python, as the suites are. */
+/** Runs the Python tests that check that the fault suites leave no daemon running. */
 class FaultsTerminationTest {
 
     @Test

@@ -12,16 +12,14 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * The coordinator's server dies or freezes while clients write through another one (P1, P3, P4).
- */
+/** Kills or freezes the coordinator while a client writes through another server (P1, P3, P4). */
 @ExtendWith(OnSharedCluster.class)
 class ForwardedLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int WRITES = 500;
 
-    /** 3 s is the aim; a machine that builds something else meanwhile needs more. */
+    /** The target is 3 s; the rest is a margin for a busy machine. */
     private static final double LONGEST_STALL_SECONDS = 8;
 
     @Test
@@ -29,7 +27,9 @@ class ForwardedLossIT {
         stallsAndGoesOn(cluster, "killed", LocalCluster::kill);
     }
 
-    /** Its kernel goes on answering: only silence tells that it is gone. */
+    /**
+     * The kernel keeps a frozen server's connections open, so only a timeout detects the failure.
+     */
     @Test
     void aFrozenCoordinatorCostsNoDisconnectEither(LocalCluster cluster) {
         stallsAndGoesOn(cluster, "frozen", LocalCluster::pause);

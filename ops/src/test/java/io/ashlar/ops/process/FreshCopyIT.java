@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people download runs where they put it. */
+/** Checks that a downloaded copy of Ashlar runs from the directory in which it is placed. */
 @Tag("long")
 class FreshCopyIT {
 
@@ -37,7 +37,7 @@ class FreshCopyIT {
                 "root".equals(System.getProperty("user.name")), "only root can make a network");
     }
 
-    /** Nobody runs it, in a folder of nobody's, and the tree that it was built in is gone. */
+    /** Runs as the user "nobody", in a directory owned by that user, with the build tree hidden. */
     @Test
     void theArchiveServesAnOrdinaryUserWithoutItsSources() throws IOException {
         Path archive;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A database has its data and its log on volumes that different servers coordinate, and writes to
- * the log what has been acknowledged for the data.
+ * Tests group snapshots with a simulated database. Its data and log are on volumes with different
+ * coordinators, and it writes each log entry after the matching data write is acknowledged.
  */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
@@ -44,7 +44,7 @@ class GroupSnapshotsIT {
         }
     }
 
-    /** As the command does, without a process of its own for each. */
+    /** Takes a group snapshot as the command does, but without starting a process. */
     private static void take(MetadataClient group, String name) throws Exception {
         Command plan =
                 new Command.PlanSnapshots(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The disk of a virtual machine grows while the machine runs, as clients.md says. */
+/** Grows the disk of a running virtual machine with the procedure in clients.md. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class GrownDiskIT {
@@ -30,7 +30,7 @@ class GrownDiskIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final long MIB = 1L << 20;
 
-    /** The monitor of a virtual machine: one answer to each command. */
+    /** A client of QEMU's monitor (QMP), which sends one response to each command. */
     private static final class Monitor implements AutoCloseable {
 
         private final SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
@@ -109,7 +109,7 @@ class GrownDiskIT {
                 "virtio-blk-pci,drive=disk");
     }
 
-    /** What the guest would ask for; qemu connects again for it. */
+    /** Reads a block as the guest would, which makes QEMU reconnect. */
     private static void read(Monitor monitor) throws IOException {
         JsonNode answer =
                 monitor.say(

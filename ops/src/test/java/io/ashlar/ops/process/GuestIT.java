@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code ops/guest-test}: virtual machines and other clients stay attached while their servers are
- * killed. Logs stay in {@code target/guest-test}.
+ * Runs {@code ops/guest-test}: virtual machines and other clients must stay attached while their
+ * servers are killed. Logs are kept in {@code target/guest-test}.
  */
 @Tag("long")
 class GuestIT {

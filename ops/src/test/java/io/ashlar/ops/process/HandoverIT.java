@@ -10,14 +10,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A volume goes from server to server on command, under writes at its holder and elsewhere. */
+/** Hands a volume over between servers while clients write at the lease holder and elsewhere. */
 @ExtendWith(OnSharedCluster.class)
 class HandoverIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int WRITES = 300;
 
-    /** 0.3 s is the aim; a machine that builds something else meanwhile needs more. */
+    /** The target is 0.3 s; the rest is a margin for a busy machine. */
     private static final double LONGEST_STALL_SECONDS = 4;
 
     @Test
@@ -32,7 +32,7 @@ class HandoverIT {
                 elsewhere.awaitMore(WRITES, LIMIT);
                 assertEquals(Optional.of("server-1"), cluster.volume("log").coordinator());
 
-                // To a server without clients, to one with clients, and back.
+                // Hand over to a server without clients, then to one with clients, then back.
                 for (String to : List.of("server-3", "server-2", "server-1")) {
                     String said = cluster.ashlar("volume", "handover", "log", "--to", to);
                     assertTrue(said.contains(" to " + to), said);

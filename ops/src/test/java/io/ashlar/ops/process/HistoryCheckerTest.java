@@ -6,9 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * The checkers of clients' histories find what they should; their tests are in Python, as they are.
- */
+/** Runs the Python tests of the checkers that verify client histories. */
 class HistoryCheckerTest {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -27,7 +25,7 @@ class HistoryCheckerTest {
         Program.require("python3", "python3");
         Path path = Path.of("src", "test", "python", tests);
         String printed = Program.run(LIMIT, "/usr/bin/python3", path.toString());
-        // unittest also exits with 0 after skipped tests, or none.
+        // unittest also exits with 0 if tests were skipped or none ran.
         assertTrue(printed.matches("(?s).*\nRan [1-9]\\d* tests? in \\S+\n\nOK\n"), printed);
     }
 }

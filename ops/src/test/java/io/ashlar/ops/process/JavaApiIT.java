@@ -64,7 +64,7 @@ class JavaApiIT {
         assertEquals("", String.join("\n", breaks(ReleasedBuild.LATEST.ops(), CURRENT)));
     }
 
-    /** In the opposite direction, everything that was added since counts as removed. */
+    /** With the builds swapped, every type added since the release counts as removed. */
     @Test
     void theComparisonFindsARemovedType() throws IOException {
         assertFalse(breaks(CURRENT, ReleasedBuild.LATEST.ops()).isEmpty());
@@ -86,7 +86,10 @@ class JavaApiIT {
                         .toList();
     }
 
-    /** Public, like all types around it, and neither it nor its package is {@link Internal}. */
+    /**
+     * Returns whether a type and all its enclosing types are public, and neither they nor their
+     * package are {@link Internal}.
+     */
     private static boolean isApi(CtClass type) {
         CtClass info = type.getClassPool().getOrNull(type.getPackageName() + ".package-info");
         int nested = type.getName().lastIndexOf('$');

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The processes of {@code ops/local-cluster} under {@code target/clusters/NAME}. The logs stay
- * there after a test; the data does not.
+ * A cluster of real processes, run by {@code ops/local-cluster} in {@code target/clusters/NAME}.
+ * Closing it deletes the data and keeps the logs.
  */
 final class LocalCluster implements AutoCloseable {
 
@@ -45,7 +45,7 @@ final class LocalCluster implements AutoCloseable {
     private final Path directory;
     private final MetadataClient metadata;
 
-    /** The folder {@code ops} of the build that it was started with. */
+    /** The {@code ops} directory of the build that started the cluster. */
     private final String builtIn;
 
     private final Set<String> paused = new HashSet<>();
@@ -56,23 +56,26 @@ final class LocalCluster implements AutoCloseable {
         this.builtIn = builtIn;
     }
 
-    /** Starts three metadata peers and so many servers, on an empty directory. */
+    /** Starts three metadata peers and the given number of servers in an empty directory. */
     static LocalCluster start(String name, int servers) {
         return start(name, servers, DEVICE_BYTES);
     }
 
-    /** The same with devices of another size. */
+    /** Starts a cluster whose devices have the given size. */
     static LocalCluster start(String name, int servers, long deviceBytes) {
         return startWith(
                 name, List.of("--servers", servers + "", "--device-bytes", deviceBytes + ""));
     }
 
-    /** Three peers and three servers, or what these words of {@code local-cluster} say. */
+    /**
+     * Starts a cluster with options for {@code local-cluster}; the default is three metadata peers
+     * and three servers.
+     */
     static LocalCluster startWith(String name, List<String> options) {
         return start(OPS, name, options);
     }
 
-    /** The same with the daemons of another build, whose folder {@code ops} this is. */
+    /** Starts a cluster with the daemons of another build, given its {@code ops} directory. */
     static LocalCluster startReleased(Path ops, String name, String... options) {
         List<String> words = new ArrayList<>(List.of("--device-bytes", DEVICE_BYTES + ""));
         words.addAll(List.of(options));
@@ -108,7 +111,7 @@ final class LocalCluster implements AutoCloseable {
         control(directory, "kill", process);
     }
 
-    /** Freezes it; what it holds open stays open. */
+    /** Freezes a process with SIGSTOP. Its connections and files stay open. */
     void pause(String process) {
         control(directory, "pause", process);
         paused.add(process);
@@ -119,7 +122,7 @@ final class LocalCluster implements AutoCloseable {
         paused.remove(process);
     }
 
-    /** Runs what was killed or frozen, and deletes all volumes. */
+    /** Restarts killed processes, resumes frozen ones, and deletes all volumes. */
     void restore() {
         List.copyOf(paused).forEach(this::resume);
         control(directory, "start");
@@ -138,7 +141,7 @@ final class LocalCluster implements AutoCloseable {
         control(directory, "restart", process);
     }
 
-    /** The same with more options for its JVM. */
+    /** Restarts a process with additional JVM options. */
     void restartWith(String process, String javaOptions) {
         List<String> command =
                 new ArrayList<>(List.of("env", "ASHLAR_DAEMON_JAVA_OPTS=" + javaOptions));
@@ -146,12 +149,12 @@ final class LocalCluster implements AutoCloseable {
         Program.run(COMMAND_LIMIT, command.toArray(String[]::new));
     }
 
-    /** Has all processes read their files again; returns when each has logged this. */
+    /** Sends SIGHUP to each process, and waits until it has logged {@code answer}. */
     void hangUp(String answer) {
         env().get("pids").fieldNames().forEachRemaining(process -> hangUp(process, answer));
     }
 
-    /** The same of one process, which logs this once more. */
+    /** Sends SIGHUP to one process, and waits until it has logged {@code answer} once more. */
     void hangUp(String process, String answer) {
         int before = count(answer, log(process));
         Program.run(COMMAND_LIMIT, "kill", "-HUP", env().get("pids").get(process).asText());
@@ -166,12 +169,12 @@ final class LocalCluster implements AutoCloseable {
         return log.split(Pattern.quote(text), -1).length;
     }
 
-    /** The disk of a process that was killed is lost. */
+    /** Deletes the data directory of a killed process, to simulate the loss of its disk. */
     void erase(String process) {
         deleteAll(data(process));
     }
 
-    /** All metadata peers, as {@code --peers} wants them. */
+    /** Returns all metadata peers in the format of {@code --peers}. */
     String peers() {
         List<String> peers = new ArrayList<>();
         for (String address : env().get("metadata").asText().split(",", -1)) {
@@ -180,12 +183,12 @@ final class LocalCluster implements AutoCloseable {
         return String.join(",", peers);
     }
 
-    /** Where a process keeps what it must not lose. */
+    /** Returns the directory with a process's persistent state. */
     Path data(String process) {
         return directory.resolve(process).resolve("data");
     }
 
-    /** The same under way: a server serves once the metadata group does. */
+    /** Restarts a process without waiting. A server is not ready until the metadata group is. */
     Program restarting(String process) {
         return Program.start(command(OPS, directory, "restart", process));
     }
@@ -206,7 +209,7 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Where a client attaches a volume. */
+    /** Returns the NBD URI of a volume at a server. */
     String uri(String server, String volume) {
         return env().get("nbd").get(server).asText() + "/" + volume;
     }
@@ -215,7 +218,7 @@ final class LocalCluster implements AutoCloseable {
         return Path.of(env().get("devices").get(server).get(0).asText());
     }
 
-    /** All that a process has logged. */
+    /** Returns the whole log of a process. */
     String log(String process) {
         try {
             return Files.readString(directory.resolve(process).resolve("log"));
@@ -224,22 +227,22 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** A good run of the command line, as its own process; returns what it printed. */
+    /** Runs an {@code ashlar} command that must succeed, and returns its output. */
     String ashlar(String... words) {
         return Program.run(COMMAND_LIMIT, commandLine(OPS, words));
     }
 
-    /** The same with the command line of the build that the cluster was started with. */
+    /** Like {@link #ashlar}, but with the launcher of the build that started the cluster. */
     String releasedAshlar(String... words) {
         return Program.run(COMMAND_LIMIT, commandLine(builtIn, words));
     }
 
-    /** A failing run of the command line; returns what it printed. */
+    /** Runs an {@code ashlar} command that must fail, and returns its output. */
     String ashlarFails(String... words) {
         return Program.runToFailure(COMMAND_LIMIT, commandLine(OPS, words));
     }
 
-    /** A daemon of the command line, under way; its end is its process's end. */
+    /** Starts an {@code ashlar} daemon in the background. Closing the result kills it. */
     Program daemon(String... words) {
         return Program.start(List.of(commandLine(OPS, words)));
     }
@@ -252,7 +255,7 @@ final class LocalCluster implements AutoCloseable {
         return command.toArray(String[]::new);
     }
 
-    /** What {@code volume show} reports now. */
+    /** Returns the current report of {@code volume show}. */
     VolumeReport volume(String name) {
         return switch (metadata.ask(new Query.ShowVolume(name))) {
             case Answer.Volume(var view) -> VolumeReport.of(view);
@@ -260,7 +263,7 @@ final class LocalCluster implements AutoCloseable {
         };
     }
 
-    /** Waits until the volume's tables are as wanted. */
+    /** Waits until the volume's report meets a condition. */
     VolumeReport await(String what, String name, Duration limit, Predicate<VolumeReport> wanted) {
         return Await.until(what, limit, () -> volume(name), wanted);
     }
@@ -274,7 +277,7 @@ final class LocalCluster implements AutoCloseable {
                 volume -> volume.mirrors().stream().allMatch(VolumeReport.Mirror::inSync));
     }
 
-    /** Waits until the metadata group knows that all servers have just these master keys. */
+    /** Waits until every server has reported exactly these master keys to the metadata group. */
     void awaitMasterKeys(Set<String> names, Duration limit) {
         Await.until(
                 "all servers have master keys " + names,
@@ -292,7 +295,7 @@ final class LocalCluster implements AutoCloseable {
         return report.masterKeys().stream().map(MasterId::name).collect(Collectors.toSet());
     }
 
-    /** The process that leads the metadata group. */
+    /** Returns the name of the metadata leader. */
     String metadataLeader() {
         return switch (metadata.ask(new Query.ShowStatus())) {
             case Answer.Status status -> status.leader();
@@ -313,13 +316,13 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Where a server takes NBD clients. */
+    /** Returns a server's NBD address. */
     HostPort nbd(String server) {
         URI uri = URI.create(uri(server, ""));
         return new HostPort(uri.getHost(), uri.getPort());
     }
 
-    /** A client of a volume or snapshot that knows one server. */
+    /** Attaches a client to a volume or snapshot through one server, without failover. */
     BulkClient attach(String server, String name) {
         return BulkClient.attach(
                 new BulkExport(

@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Machines with a clean Debian, systemd and addresses 10.0.0.1 and on; see the shell source. Their
- * journals stay in {@code target/machines}.
+ * Containers that run a clean Debian with systemd, at addresses from 10.0.0.1 up; see {@code
+ * src/test/sh/machines}. Their journals are kept in {@code target/machines}.
  */
 final class Machines implements AutoCloseable {
 
-    /** With the making of the root file system, which is kept. */
+    /** Includes creating the root file system, which is cached for later runs. */
     private static final Duration START_LIMIT = Duration.ofMinutes(15);
 
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -27,7 +27,7 @@ final class Machines implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Skips or fails the test where machines cannot be made. */
+    /** Skips the test, or fails it in CI, if containers cannot be created. */
     static void require() {
         Program.require("debootstrap", "debootstrap");
         Program.require("systemd-nspawn", "systemd-container");
@@ -42,12 +42,12 @@ final class Machines implements AutoCloseable {
         return new Machines(directory);
     }
 
-    /** A good run of a shell command as root, in root's home; returns what it printed. */
+    /** Runs a shell command that must succeed, as root in root's home, and returns its output. */
     String run(int machine, String command) {
         return Program.run(LIMIT, words(machine, command));
     }
 
-    /** A run that may fail. */
+    /** Starts a shell command that is allowed to fail. */
     Program running(int machine, String command) {
         return Program.start(List.of(words(machine, command)));
     }
@@ -56,12 +56,12 @@ final class Machines implements AutoCloseable {
         return new String[] {PROGRAM, "run", directory.toString(), machine + "", command};
     }
 
-    /** What a command begins with that runs here, and reaches the machines. */
+    /** Returns the prefix that runs a command on the host, but in the machines' network. */
     List<String> beside() {
         return List.of(PROGRAM, "beside", directory.toString());
     }
 
-    /** Puts a file into root's home on a machine, in place of an earlier one of its kind. */
+    /** Copies a file into root's home on a machine, after deleting any Debian packages there. */
     void bring(int machine, Path file) {
         Path home = directory.resolve(machine + "/root/root");
         try (var earlier = Files.newDirectoryStream(home, "*.deb")) {

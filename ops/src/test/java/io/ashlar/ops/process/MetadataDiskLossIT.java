@@ -8,9 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Metadata peers lose their disks, one after the other and then most of them; no volume is lost.
- */
+/** Metadata peers lose their disks, first one and then a majority. No volume may be lost. */
 @Tag("long")
 class MetadataDiskLossIT {
 
@@ -23,11 +21,11 @@ class MetadataDiskLossIT {
             cluster.kill("metadata-2");
             bringBackEmpty(cluster, "metadata-2");
 
-            // The one that came back is needed now.
+            // The quorum now depends on the peer that rejoined.
             cluster.kill("metadata-1");
             create(cluster, "second");
 
-            // Two are lost for ever: by itself the third would wait for them.
+            // Two peers are lost permanently. Without an override, the third would wait for them.
             cluster.kill("metadata-2");
             cluster.kill("metadata-3");
             String left = cluster.data("metadata-3").toString();

@@ -23,9 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * One, two or all metadata peers are killed again and again under callers who check each answer.
- * The property {@code ashlar.kills.seconds} says for how long, {@code ashlar.kills.seed} in which
- * order.
+ * Repeatedly kills one, two or all metadata peers while callers check every response. The property
+ * {@code ashlar.kills.seconds} sets the duration, and {@code ashlar.kills.seed} the random seed.
  */
 @Tag("long")
 class MetadataKillsIT {
@@ -73,7 +72,7 @@ class MetadataKillsIT {
         }
     }
 
-    /** Peers die in the middle of the callers' steps; returns how many. */
+    /** Kills metadata peers while the callers run their steps, and returns the number killed. */
     private int round(LocalCluster cluster, List<VolumeHistory> callers) {
         List<String> peers = new ArrayList<>(List.of("metadata-1", "metadata-2", "metadata-3"));
         Collections.shuffle(peers, random);

@@ -10,7 +10,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Metadata peers die under writes; nothing else changes (P9). */
+/** Kills metadata peers while a client writes. The writes must be unaffected (P9). */
 @ExtendWith(OnSharedCluster.class)
 class MetadataLeaderLossIT {
 
@@ -18,7 +18,7 @@ class MetadataLeaderLossIT {
     private static final Duration WITHOUT_QUORUM = Duration.ofSeconds(10);
     private static final int WRITES = 500;
 
-    /** Far below the time without a quorum, and above what a busy machine costs. */
+    /** Well below the time without a quorum, but above the stalls that a busy machine causes. */
     private static final double LONGEST_STALL_SECONDS = 4;
 
     @Test
@@ -36,7 +36,7 @@ class MetadataLeaderLossIT {
             String next = cluster.metadataLeader();
             assertNotEquals(leader, next);
 
-            // No majority any more, and for much longer than any session or promise lasts.
+            // Lose the quorum for much longer than any session or read lease lasts.
             cluster.kill(next);
             long end = System.nanoTime() + WITHOUT_QUORUM.toNanos();
             while (System.nanoTime() < end) {

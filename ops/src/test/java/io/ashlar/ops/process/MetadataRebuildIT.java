@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** All metadata directories are lost, and the devices tell which volumes there were. */
+/** Erases all metadata directories, and rebuilds the list of volumes from the devices. */
 @Tag("long")
 class MetadataRebuildIT {
 
@@ -23,7 +23,7 @@ class MetadataRebuildIT {
         Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", command, cluster.uri("server-1", volume));
     }
 
-    /** Has a server tell what its device holds; returns where that is written. */
+    /** Runs {@code device describe} on a server's device, and returns the output file's path. */
     private static String describe(LocalCluster cluster, String server) {
         Path directory = cluster.data(server);
         String words = directory.resolveSibling("words.json").toString();
@@ -57,7 +57,7 @@ class MetadataRebuildIT {
             SERVERS.subList(0, 2).forEach(cluster::kill);
             PEERS.forEach(cluster::erase);
 
-            // One machine has lost its system's disk, too, and has only its device.
+            // One machine also loses its system disk, and keeps only its data device.
             cluster.erase("server-2");
 
             List<String> described = SERVERS.stream().map(name -> describe(cluster, name)).toList();
@@ -95,7 +95,7 @@ class MetadataRebuildIT {
                     cluster.device("server-2").toString(),
                     "--dir",
                     cluster.data("server-2").toString());
-            // First the one that missed writes.
+            // Start the server that missed writes first.
             SERVERS.reversed().forEach(cluster::restart);
 
             io(cluster, "first", "read -P 1 0 1M");
@@ -104,7 +104,7 @@ class MetadataRebuildIT {
             io(cluster, "second", "read -P 2 0 96M");
             io(cluster, "third", "read -P 3 0 96M");
 
-            // It goes on with writes.
+            // The volume accepts writes again.
             io(cluster, "first", "write -P 7 32M 1M");
         }
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers die one after the other under a copy of a file system (P1, P7). */
+/** Kills each server in turn while a file system image is copied in and compared (P1, P7). */
 @ExtendWith(OnSharedCluster.class)
 class MirrorLossIT {
 
@@ -36,13 +36,13 @@ class MirrorLossIT {
         assertIdentical(cluster, image, "server-1");
         assertTrue(missing(cluster.volume("files")).contains("server-2"));
 
-        // 2. It returns and catches up with what it missed, which the tables show.
+        // 2. The server returns and resyncs, until the metadata shows its mirror in sync.
         cluster.restart("server-2");
         cluster.awaitInSync("files", LIMIT);
         long missedMost = bytesCopied(cluster, 0, 1);
         assertTrue(missedMost <= IMAGE_MIB * MIB, () -> missedMost + " bytes copied");
 
-        // 3. Away for a small change, it copies about that and not the volume.
+        // 3. After missing a small change, it resyncs about that much, not the whole volume.
         cluster.kill("server-2");
         int logged = cluster.log("server-1").length();
         change(image);
@@ -60,14 +60,14 @@ class MirrorLossIT {
 
         awaitDevicesThatTellTheirUse(cluster);
 
-        // 4. Both others die, one after the other: the one that returned has it all.
+        // 4. The other two servers die in turn. The resynced mirror must have all the data.
         cluster.kill("server-3");
         assertIdentical(cluster, image, "server-1");
         cluster.kill("server-1");
         assertIdentical(cluster, image, "server-2");
     }
 
-    /** Each holds a copy of what the image's file system holds. */
+    /** Waits until every device reports at least the size of the image's files as used. */
     private static void awaitDevicesThatTellTheirUse(LocalCluster cluster) {
         Await.until(
                 "all devices tell how full they are",
@@ -93,7 +93,7 @@ class MirrorLossIT {
         }
     }
 
-    /** Overwrites some MiB, the same in an image file and in a volume. */
+    /** Overwrites a few MiB with a fixed pattern, in an image file or a volume. */
     private static void change(String imageOrUri) {
         String write = "write -P 90 " + (IMAGE_MIB - 2 * CHANGED_MIB) + "M " + CHANGED_MIB + "M";
         Program.run(LIMIT, "qemu-io", "-f", "raw", "-c", write, "-c", "flush", imageOrUri);
@@ -121,7 +121,10 @@ class MirrorLossIT {
                 .toList();
     }
 
-    /** What was copied to server-2, once server-1's log from {@code from} on tells of so much. */
+    /**
+     * Waits until server-1's log, after offset {@code from}, reports at least {@code least} bytes
+     * resynced to server-2, and returns that number.
+     */
     private static long bytesCopied(LocalCluster cluster, int from, long least) {
         long mirror =
                 cluster.volume("files").mirrors().stream()

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A short form of {@code ops/faults mixed}: rollbacks, power cuts and kills meet snapshots, clones
- * and backups. {@code .ci/release} runs all steps and operations. The history and the daemons' logs
- * stay in {@code target/mixed}.
+ * Runs a short form of {@code ops/faults mixed}, which combines rollbacks, power cuts and kills
+ * with snapshots, clones and backups. {@code .ci/release} runs all steps and operations. The
+ * history and the daemons' logs are kept in {@code target/mixed}.
  */
 @Tag("long")
 class MixedFaultsIT {

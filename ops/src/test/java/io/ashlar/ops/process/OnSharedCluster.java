@@ -7,15 +7,15 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives tests one cluster of six processes, started for the first of them and ended after the last.
- * Each gets it whole and without volumes, whatever the one before has killed.
+ * Provides one shared cluster of six processes, started for the first test and stopped after the
+ * last. Each test gets it with all processes running and no volumes.
  */
 final class OnSharedCluster implements ParameterResolver, AfterEachCallback {
 
     private static final Namespace OURS = Namespace.create(OnSharedCluster.class);
 
     private static LocalCluster cluster(ExtensionContext context) {
-        // In the root's store it is closed when all tests of this JVM are over.
+        // The root store closes the cluster when all tests in this JVM have finished.
         return context.getRoot()
                 .getStore(OURS)
                 .getOrComputeIfAbsent(

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the install page says, word by word, on three machines that have nothing but Debian: the
- * first block of commands under "The steps" on each of them, the second on one.
+ * Runs the commands of the installation page verbatim on three clean Debian machines: the first
+ * block under "The steps" on each machine, and the second block on one.
  */
 @Tag("long")
 class PackageIT {
@@ -58,7 +58,7 @@ class PackageIT {
         }
     }
 
-    /** The start-up cache was made on the builder's processor; Nehalem has no AVX. */
+    /** The AOT cache was created on the build machine's CPU, and Nehalem has no AVX. */
     @Test
     void startsOnAProcessorOlderThanItsBuilders() {
         Program.require("qemu-x86_64", "qemu-user");
@@ -103,11 +103,11 @@ class PackageIT {
                                 .replace("ashlar_VERSION_amd64.deb", debian.getFileName() + ""));
             }
         }
-        // As the page says, they fail until the daemons have found each other.
+        // As the page says, these commands fail until the daemons have connected to each other.
         steps.getLast().forEach(command -> untilItSucceeds(machines, command));
     }
 
-    /** The lines of each block of commands. */
+    /** Returns the lines of each command block. */
     private static List<List<String>> steps() {
         try {
             String page = Files.readString(Path.of("docs", "install.md"));
@@ -121,7 +121,7 @@ class PackageIT {
         }
     }
 
-    /** On the first machine; returns what it printed then. */
+    /** Repeats a command on the first machine until it succeeds, and returns its output. */
     private static String untilItSucceeds(Machines machines, String command) {
         String done = "done\n";
         return Await.until(
@@ -137,7 +137,7 @@ class PackageIT {
                 .replaceFirst(done + "$", "");
     }
 
-    /** No Java but its own, the start-up cache taken by it, its licences, and real units. */
+    /** Checks the bundled Java runtime, its AOT cache, the licences and the systemd units. */
     private static void bringsWhatItNeeds(Machines machines) {
         machines.run(1, "! command -v java");
         machines.run(1, "ASHLAR_JAVA_OPTS=-XX:AOTMode=on ashlar --version");
@@ -153,7 +153,7 @@ class PackageIT {
         machines.run(1, "ashlar backup run demo && ashlar backup unschedule demo");
     }
 
-    /** And answers Prometheus from then on: its exporter needs more of Java than all else. */
+    /** Also enables the Prometheus exporter, which needs Java modules that nothing else uses. */
     private static void removeAndInstall(Machines machines, int machine) {
         machines.run(machine, "apt remove -y ashlar");
         machines.run(machine, "echo metrics = 127.0.0.1:9500 >>/etc/ashlar/metadata.conf");
@@ -190,7 +190,7 @@ class PackageIT {
         }
     }
 
-    /** Until this machine's daemons are restarted, and the cluster lacks nothing. */
+    /** Waits until this machine's daemons have restarted and the cluster is fully redundant. */
     private static void awaitRedundancy(Machines machines, int machine) {
         Await.until(
                 "all jobs of systemd are done",
@@ -216,7 +216,7 @@ class PackageIT {
         return whole;
     }
 
-    /** Attached to the first machine, and to the next when that one goes. */
+    /** Starts a writer that attaches to the first machine and fails over to the others. */
     private static Writer writer(Machines machines) {
         Writer writer =
                 Writer.startWith(

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A third-party or own program under way, its output kept in a file. */
+/** A child process whose output is captured in a file. */
 final class Program implements AutoCloseable {
 
     private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(10);
@@ -42,14 +42,14 @@ final class Program implements AutoCloseable {
         }
     }
 
-    /** Runs a program to its end, which must be a good one, and returns what it printed. */
+    /** Runs a program that must exit with code 0, and returns its output. */
     static String run(Duration limit, String... command) {
         try (Program program = start(List.of(command))) {
             return program.succeed(limit);
         }
     }
 
-    /** Runs a program to an end that must not be a good one, and returns what it printed. */
+    /** Runs a program that must exit with a non-zero code, and returns its output. */
     static String runToFailure(Duration limit, String... command) {
         try (Program program = start(List.of(command))) {
             if (program.await(limit) == 0) {
@@ -60,9 +60,9 @@ final class Program implements AutoCloseable {
     }
 
     /**
-     * Skips the test where a program is missing, or fails it where CI has promised that none is.
+     * Skips the test if a program is missing. With {@code CI=true}, fails the test instead.
      *
-     * @param debianPackage what to install
+     * @param debianPackage the package that provides the program
      */
     static void require(String program, String debianPackage) {
         boolean present =
@@ -71,12 +71,12 @@ final class Program implements AutoCloseable {
         require(present, program + " is missing: install the package " + debianPackage);
     }
 
-    /** The same for a file, and what to do to have it. */
+    /** Skips the test, or fails it in CI, if a file is missing. The message includes the remedy. */
     static void requireFile(Path file, String remedy) {
         require(Files.exists(file), file + " is missing, " + remedy);
     }
 
-    /** The same for anything else. */
+    /** Skips the test, or fails it in CI, if a precondition does not hold. */
     static void require(boolean present, String message) {
         if (!present && "true".equals(System.getenv("CI"))) {
             fail(message);
@@ -84,7 +84,7 @@ final class Program implements AutoCloseable {
         assumeTrue(present, message);
     }
 
-    /** Ends its standard input. */
+    /** Closes the program's standard input. */
     void endInput() {
         try {
             process.getOutputStream().close();
@@ -97,12 +97,12 @@ final class Program implements AutoCloseable {
         return process.isAlive();
     }
 
-    /** Holds it in the middle of whatever it does. */
+    /** Freezes the program with SIGSTOP. */
     void pause() {
         signal("-STOP");
     }
 
-    /** Lets it go on. */
+    /** Resumes the program with SIGCONT. */
     void resume() {
         signal("-CONT");
     }
@@ -111,7 +111,7 @@ final class Program implements AutoCloseable {
         run(SIGNAL_LIMIT, "sh", "-c", "kill " + signal + " " + process.pid());
     }
 
-    /** What it has printed so far. */
+    /** Returns the output so far. */
     String output() {
         try {
             return Files.readString(output);
@@ -120,13 +120,13 @@ final class Program implements AutoCloseable {
         }
     }
 
-    /** Waits for an end, good or not, and returns what it printed. */
+    /** Waits for the program to exit with any code, and returns its output. */
     String end(Duration limit) {
         await(limit);
         return output();
     }
 
-    /** Waits for a good end and returns what it printed. */
+    /** Waits for the program to exit with code 0, and returns its output. */
     String succeed(Duration limit) {
         int code = await(limit);
         assertEquals(0, code, () -> command + " ended with " + code + ": " + output());
@@ -136,7 +136,7 @@ final class Program implements AutoCloseable {
     private int await(Duration limit) {
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                process.destroy(); // a script then ends what it has started
+                process.destroy(); // SIGTERM first, so that a script can stop its children
                 boolean _ = process.waitFor(1, TimeUnit.MINUTES);
                 process.destroyForcibly();
                 fail(command + " still runs after " + limit + ": " + output());

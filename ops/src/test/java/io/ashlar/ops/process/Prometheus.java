@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Debian's Prometheus, which scrapes a cluster every second and knows the alerts that we ship. */
+/** Debian's Prometheus, set up to scrape a cluster every second and evaluate Ashlar's alerts. */
 final class Prometheus implements AutoCloseable {
 
-    /** For everything that an alert waits for, or looks back to. */
+    /**
+     * Replaces each alert's {@code for} duration; the next constant replaces its range selectors.
+     */
     private static final String SHORTLY = "4s";
 
     private static final String LOOKING_BACK = "10s";
@@ -41,12 +43,12 @@ final class Prometheus implements AutoCloseable {
         this.program = program;
     }
 
-    /** Skips or fails the test where it is missing. */
+    /** Skips the test, or fails it in CI, if Prometheus is missing. */
     static void require() {
         Program.require("prometheus", "prometheus");
     }
 
-    /** Starts it, on a port of its own, without the system's service. */
+    /** Starts Prometheus on its own port, independently of the system service. */
     static Prometheus start(Path scratch, JsonNode daemons) throws IOException {
         Files.writeString(
                 scratch.resolve("alerts.yaml"),
@@ -121,13 +123,13 @@ final class Prometheus implements AutoCloseable {
         return LocalCluster.json(answer.body()).get("data");
     }
 
-    /** The series that an expression has now. */
+    /** Runs an instant query, and returns the resulting series. */
     JsonNode query(String expression) {
         return data("/api/v1/query?query=" + URLEncoder.encode(expression, StandardCharsets.UTF_8))
                 .get("result");
     }
 
-    /** The names of our metrics that were scraped at any time. */
+    /** Returns the names of all Ashlar metrics scraped so far. */
     Set<String> names() {
         Set<String> names = new TreeSet<>();
         for (JsonNode name : data("/api/v1/label/__name__/values")) {
@@ -138,7 +140,7 @@ final class Prometheus implements AutoCloseable {
         return names;
     }
 
-    /** The names of the alerts that fire now. */
+    /** Returns the names of the alerts that are firing. */
     Set<String> firing() {
         Set<String> names = new TreeSet<>();
         for (JsonNode alert : data("/api/v1/alerts").get("alerts")) {
@@ -149,7 +151,7 @@ final class Prometheus implements AutoCloseable {
         return names;
     }
 
-    /** Waits until exactly these fire; others that do so meanwhile, and did not before, fail. */
+    /** Waits until exactly these alerts fire. Fails if any other alert starts firing meanwhile. */
     void awaitFiring(String when, String... alerts) {
         Set<String> wanted = new TreeSet<>(Set.of(alerts));
         Set<String> allowed = new HashSet<>(firing());
@@ -165,7 +167,7 @@ final class Prometheus implements AutoCloseable {
                 wanted::equals);
     }
 
-    /** How each rule was evaluated last; "ok" if well. */
+    /** Returns the result of each rule's last evaluation, which is "ok" on success. */
     List<String> health() {
         List<String> health = new ArrayList<>();
         for (JsonNode group : data("/api/v1/rules").get("groups")) {

@@ -19,17 +19,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real Prometheus sees a cluster through what we ship: each alert fires in its fault. */
+/** Monitors a cluster with a real Prometheus, and checks that each fault fires its alert. */
 @Tag("long")
 class PrometheusIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int MIB = 1 << 20;
 
-    /** A name in the page; those of files and alerts have other characters. */
+    /** Matches a metric name in the page. Names of files and alerts contain other characters. */
     private static final Pattern METRIC = Pattern.compile("`([a-z]+(?:_[a-z]+)+)`");
 
-    /** Writes ever smaller pieces until not even a block finds space. */
+    /** Writes ever smaller chunks until there is no space for a single block. */
     private static final String FILL =
             """
             import nbd, os, sys
@@ -77,7 +77,7 @@ class PrometheusIT {
                 cluster.ashlar("backup", "unschedule", "db");
                 prometheus.awaitFiring("no schedule needs it");
 
-                // A server dies, with the only mirror of a volume.
+                // Kill the server that holds a volume's only mirror.
                 String holder = volumeOfOneMirror(cluster, "server-1");
                 cluster.kill(holder);
                 prometheus.awaitFiring(
@@ -89,7 +89,7 @@ class PrometheusIT {
                 cluster.restart(holder);
                 prometheus.awaitFiring("it is back");
 
-                // A follower of the metadata group dies, then the leader: no majority is left.
+                // Kill a metadata follower and then the leader, so that the quorum is lost.
                 String leader = cluster.metadataLeader();
                 String follower = leader.equals("metadata-1") ? "metadata-2" : "metadata-1";
                 cluster.kill(follower);
@@ -103,7 +103,7 @@ class PrometheusIT {
                 writer.finish();
             }
 
-            // Devices are filled.
+            // Fill the devices.
             cluster.ashlar("volume", "create", "ballast", "--size", "96MiB");
             Program.run(LIMIT, "/usr/bin/python3", "-c", FILL, cluster.uri("server-2", "ballast"));
             Await.until(
@@ -142,7 +142,9 @@ class PrometheusIT {
                 List.of()::equals);
     }
 
-    /** Metrics are named in the first column of tables, without what all of them begin with. */
+    /**
+     * Returns the metrics that the page lists, without prefix, in the first column of its tables.
+     */
     private static Set<String> named() {
         try {
             return Files.readAllLines(Path.of("docs", "metrics.md")).stream()
@@ -157,7 +159,7 @@ class PrometheusIT {
     }
 
     /**
-     * What is in one of them only, but for names that depend on addresses or on what went wrong.
+     * Returns the names that are in only one set, except those that depend on addresses or errors.
      */
     private static List<String> difference(Set<String> page, Set<String> scraped) {
         return Stream.of(page, scraped)
@@ -168,7 +170,7 @@ class PrometheusIT {
                 .toList();
     }
 
-    /** What its panels ask, with the variables as Grafana fills them in. */
+    /** Returns the dashboard's queries, with variables substituted as Grafana does. */
     private static List<String> dashboard() throws Exception {
         List<String> expressions = new ArrayList<>();
         JsonNode dashboard =
@@ -185,7 +187,7 @@ class PrometheusIT {
         return expressions;
     }
 
-    /** Makes volumes of one mirror until one is elsewhere; returns where. */
+    /** Creates single-mirror volumes until one is not on {@code notAt}, and returns its server. */
     private static String volumeOfOneMirror(LocalCluster cluster, String notAt) {
         for (int i = 1; ; i++) {
             String name = "single-" + i;

@@ -18,7 +18,9 @@ enum ReleasedBuild {
         return commit;
     }
 
-    /** Its folder {@code ops}; requires the commit in this clone. */
+    /**
+     * Builds the release and returns its {@code ops} directory. Requires the commit in this clone.
+     */
     Path ops() {
         return CommitTree.built("launcher", commit).resolve("ops");
     }

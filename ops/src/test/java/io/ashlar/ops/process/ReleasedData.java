@@ -84,8 +84,8 @@ final class ReleasedData {
     }
 
     /**
-     * This build restores the old backups, continues and prunes their chain, and changes the old
-     * volumes.
+     * Uses this build to restore the old backups, extend and prune their chain, and write to the
+     * old volumes.
      */
     void useAfterUpgrade() throws IOException {
         assertEquals(Optional.of("2026"), cluster.volume("secret").masterKey());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A volume goes back to a snapshot, and forward again to what it was until then. */
+/** Reverts a volume to a snapshot, and then undoes the revert. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class RevertIT {

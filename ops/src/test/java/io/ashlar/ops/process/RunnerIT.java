@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scheduled backups whose runners are killed and frozen while they send data. */
+/** Tests scheduled backups whose runners are killed or frozen while they upload data. */
 @ExtendWith(OnSharedCluster.class)
 class RunnerIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -72,7 +72,7 @@ class RunnerIT {
             Map<String, Stopped> stopped = Map.of("killed", first.get(), "frozen", second.get());
             first.get().runner().close();
 
-            // Their snapshots go although no runner is alive.
+            // The jobs' snapshots must be deleted even though no runner is alive.
             Await.until(
                     "both sessions have ended",
                     LIMIT,
@@ -92,7 +92,7 @@ class RunnerIT {
                 assertEquals("", state.failure());
             }
 
-            // The deposed runner continues where it was, and must damage nothing.
+            // The replaced runner resumes its old job, and must not damage anything.
             second.get().runner().resume();
             Await.until(
                     "the frozen runner is back",

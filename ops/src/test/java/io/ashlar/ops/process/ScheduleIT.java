@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Snapshots come and go by themselves, and what somebody took by hand stays. */
+/** Checks that a schedule takes and deletes its own snapshots, and keeps manual ones. */
 @ExtendWith(OnSharedCluster.class)
 @Tag("long")
 class ScheduleIT {
@@ -48,7 +48,7 @@ class ScheduleIT {
                         () -> snapshots(cluster, "tables"),
                         names -> !names.contains(first.get(1)));
         assertEquals("mine", later.getFirst());
-        assertTrue(later.size() <= 5, later.toString()); // one is new, and one about to go
+        assertTrue(later.size() <= 5, later.toString()); // one just taken, one about to be deleted
         List<String> scheduled = later.subList(1, later.size());
         assertEquals(scheduled.stream().sorted().toList(), scheduled);
 

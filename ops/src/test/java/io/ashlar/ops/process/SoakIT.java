@@ -10,9 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The start of {@code ops/bench/soak}. Heaps are still growing then: memory needs its full time.
- */
+/** Runs {@code ops/bench/soak} briefly. Memory is not checked, because heaps are still growing. */
 @Tag("long")
 class SoakIT {
     @Test

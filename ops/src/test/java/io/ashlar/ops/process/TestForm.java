@@ -8,7 +8,7 @@ public final class TestForm {
 
     private TestForm() {}
 
-    /** The value for the form that runs. */
+    /** Returns the value for the selected form. */
     public static <T> T choose(T inShortForm, T inFullForm) {
         return Boolean.getBoolean("ashlar.full") ? inFullForm : inShortForm;
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that encrypts everything and knows its clients by their certificates. */
+/** Tests a cluster that uses TLS on all connections and authenticates clients by certificate. */
 @Tag("long")
 class TlsIT {
 
@@ -50,7 +50,8 @@ class TlsIT {
             Path owner = certificates.client("owner");
             Path reader = certificates.client("reader");
 
-            // Written at one server, read through another: links and forwarding are encrypted too.
+            // Write through one server and read through another, to cover replication and
+            // forwarding.
             Program.run(LIMIT, "nbdcopy", image.toString(), uri(cluster, 1, "own-1", owner));
             Path copy = scratch.resolve("copy");
             Program.run(LIMIT, "nbdcopy", uri(cluster, 2, "own-1", reader), copy.toString());
@@ -68,7 +69,7 @@ class TlsIT {
                     cluster.ashlarFails("status").contains("does not answer"),
                     "the metadata group answers a client without a certificate");
 
-            // Certificates are renewed and rules changed while all processes run.
+            // Renew the certificates and change the access rules without restarting any process.
             certificates.renew();
             Files.writeString(rules, "reader own-* rw\n");
             cluster.hangUp("SIGHUP: now in use: the certificate");
@@ -134,7 +135,7 @@ class TlsIT {
         }
     }
 
-    /** The first start of a healthy cluster alarms nobody. */
+    /** Checks that the first start of a healthy cluster logs no error or stack trace. */
     private static void assertQuiet(String log) {
         assertFalse(log.contains(" ERROR ") || log.contains("\tat "), log);
     }

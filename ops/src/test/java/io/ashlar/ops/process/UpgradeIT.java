@@ -21,9 +21,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A cluster of a released version becomes one of this build, a process at a time, while clients
- * write. Old and new work side by side; nothing acknowledged is lost, and what lay on the devices
- * before is there.
+ * Tests a rolling upgrade from a released version to this build while clients write. Both versions
+ * must work together, and no acknowledged write or existing data may be lost.
  */
 @Tag("long")
 class UpgradeIT {
@@ -35,7 +34,8 @@ class UpgradeIT {
     private static final List<String> SERVERS = List.of("server-1", "server-2", "server-3");
 
     /**
-     * Operators are told to begin with metadata. The short form has each release and order once.
+     * The manual says to upgrade metadata peers first. The short form covers each release and each
+     * order once.
      */
     static List<Arguments> upgrades() {
         List<Arguments> all =
@@ -81,7 +81,7 @@ class UpgradeIT {
                     one.awaitMore(WRITES, LIMIT);
                     other.awaitMore(WRITES, LIMIT);
                     cluster.awaitInSync("log", LIMIT);
-                    // Scripts on other machines still have the command line of before.
+                    // Scripts on other machines may still use the old release's command line.
                     assertTrue(cluster.releasedAshlar("volume", "show", "log").contains("log"));
                     data.ifPresent(old ->
                             old.assertIntact(SERVERS.contains(process) ? process : "server-1"));
@@ -119,7 +119,7 @@ class UpgradeIT {
         return writer;
     }
 
-    /** With the class path, which tells the build that a process runs. */
+    /** Returns a process's command line, whose class path identifies its build. */
     private static String commandLine(LocalCluster cluster, String process) {
         String pid = cluster.env().get("pids").get(process).asText();
         try {

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * One caller who creates, attaches and deletes volumes of its own names, and knows what each answer
- * must be. A call without an answer is repeated. For one thread.
+ * A caller that creates, attaches and deletes volumes under its own name prefix, and checks every
+ * response against a model. It retries calls that get no response. Not thread-safe.
  */
 final class VolumeHistory {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -80,14 +80,14 @@ final class VolumeHistory {
     private void delete(Made volume) {
         String name = volume.command.name();
         Answer answer = answer(() -> metadata.submit(new Command.DeleteVolume(name, true)));
-        if (!(answer instanceof Answer.Done)) { // an attempt without an answer has done it
+        if (!(answer instanceof Answer.Done)) { // an attempt whose response was lost succeeded
             assertEquals(ErrorCode.NOT_FOUND, refusal(() -> answer));
         }
         assertEquals(ErrorCode.CONFLICT, refusal(() -> metadata.submit(volume.command)));
         assertEquals(ErrorCode.NOT_FOUND, refusal(() -> metadata.ask(new Query.ShowVolume(name))));
     }
 
-    /** Each attachment finds what the last one wrote, and writes the next block. */
+    /** Attaches the volume, verifies the block written last, and writes the next block. */
     private Made attach(Made volume) {
         String name = volume.command.name();
         long writes =
@@ -113,7 +113,7 @@ final class VolumeHistory {
         return ByteBuffer.allocate(BLOCK).putLong(number).putLong(number * id.value()).array();
     }
 
-    /** Compares the tables with what was acknowledged; returns all ids that it was ever given. */
+    /** Compares the metadata with the acknowledged calls; returns all volume ids ever received. */
     List<VolumeId> check() {
         Query own =
                 new Query.ListVolumes(false, new VolumeSelection(prefix, Optional.empty(), "", 0));
@@ -133,7 +133,9 @@ final class VolumeHistory {
         return assertInstanceOf(Answer.Rejected.class, answer(call)).code();
     }
 
-    /** A new leader may not have heard all servers yet. */
+    /**
+     * Retries temporary rejections: a new leader may not have a heartbeat from every server yet.
+     */
     private static Answer answer(Supplier<Answer> call) {
         return Await.until(
                 "an answer",

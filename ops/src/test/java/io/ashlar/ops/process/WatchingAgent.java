@@ -8,12 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import javax.management.MBeanServerFactory;
 
-/** A Java agent that makes a file when a server's loops are in JMX; it does not start JMX. */
+/**
+ * A Java agent that creates a file once a server's event loops appear in JMX. It does not start JMX
+ * itself.
+ */
 public final class WatchingAgent {
 
     private WatchingAgent() {}
 
-    /** For the JVM. */
+    /** The agent's entry point, called by the JVM. */
     public static void premain(String file) {
         Thread.ofPlatform().daemon().start(() -> watch(Path.of(file)));
     }

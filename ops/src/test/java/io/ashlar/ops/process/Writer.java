@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The libnbd client that remembers every acknowledged write; see its Python source. */
+/** Runs {@code write_and_remember.py}, a libnbd client that records every acknowledged write. */
 final class Writer implements AutoCloseable {
 
-    // Debian's own interpreter: the one that python3-libnbd is installed for.
+    // Debian installs python3-libnbd for this interpreter only.
     private static final String PYTHON = "/usr/bin/python3";
 
     private static final Duration END_LIMIT = Duration.ofMinutes(1);
@@ -23,17 +23,17 @@ final class Writer implements AutoCloseable {
         this.program = program;
     }
 
-    /** Skips or fails the test where libnbd is missing. */
+    /** Skips the test, or fails it in CI, if libnbd is missing. */
     static void require() {
         Program.require("nbdsh", "python3-libnbd");
     }
 
-    /** Starts to write through the first server that serves. */
+    /** Starts writing through the first available server. */
     static Writer start(String... uris) {
         return startWith(List.of(), uris);
     }
 
-    /** The same by a command that runs another, its own last words. */
+    /** Starts a writer through a wrapper command, to which the writer's command is appended. */
     static Writer startWith(List<String> runner, String... uris) {
         Path script = Path.of("src", "test", "python", "write_and_remember.py");
         List<String> command = new ArrayList<>(runner);
@@ -42,7 +42,7 @@ final class Writer implements AutoCloseable {
         return new Writer(Program.start(command));
     }
 
-    /** Waits until so many more writes are acknowledged than now. */
+    /** Waits until this many further writes are acknowledged. */
     void awaitMore(int writes, Duration limit) {
         int wanted = acknowledged() + writes;
         Await.until(
@@ -53,14 +53,14 @@ final class Writer implements AutoCloseable {
         assertTrue(program.running(), program::output);
     }
 
-    /** As it said last. */
+    /** Returns the number of acknowledged writes that the client last printed. */
     int acknowledged() {
         List<String> lines = program.output().lines().toList();
-        // The last line may not be whole yet.
+        // The last line may be incomplete.
         return lines.size() < 2 ? 0 : Integer.parseInt(lines.get(lines.size() - 2));
     }
 
-    /** Ends the writing; fails if an acknowledged write was lost. */
+    /** Stops writing and returns the summary. Fails if an acknowledged write was lost. */
     JsonNode finish() {
         program.endInput();
         return LocalCluster.json(program.succeed(END_LIMIT).lines().toList().getLast());

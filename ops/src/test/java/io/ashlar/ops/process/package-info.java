@@ -1,6 +1,7 @@
 /**
- * Tests over real processes: a cluster started by {@code ops/local-cluster}, third-party NBD
- * clients, and kill -9. They wait for conditions with a deadline, never for a time.
+ * Integration tests with real processes: a cluster started by {@code ops/local-cluster},
+ * third-party NBD clients, and kill -9. They poll for conditions with a deadline instead of
+ * sleeping for a fixed time.
  */
 @NullMarked
 package io.ashlar.ops.process;

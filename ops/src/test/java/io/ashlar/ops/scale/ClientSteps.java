@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 
-/** Measures servers under many clients, and with a large volume. */
+/** Benchmark steps that measure servers with many clients or with a large volume. */
 final class ClientSteps {
     private static final long EXTENT = 16L << 30;
     private static final int BLOCK = 4096;
@@ -37,10 +37,10 @@ final class ClientSteps {
 
     private final Map<String, Integer> failures = new ConcurrentHashMap<>();
 
-    /** What each client wrote last. */
+    /** The value that each client wrote last. */
     private final Map<Integer, Long> written = new ConcurrentHashMap<>();
 
-    /** Over how many servers the clients are spread. */
+    /** The number of servers across which the clients are spread. */
     private int spread = 1;
 
     ClientSteps(GroupSteps group) {
@@ -71,7 +71,9 @@ final class ClientSteps {
         failures.clear();
     }
 
-    /** The clients go to the first {@code among} servers in turn. */
+    /**
+     * Creates volumes and attaches their clients round-robin to the first {@code among} servers.
+     */
     void attach(int volumes, int extents, int among) {
         spread = among;
         Timing.atOnce(volumes, i -> GroupSteps.make(group.client(), prefix + i, extents * EXTENT))
@@ -87,7 +89,7 @@ final class ClientSteps {
         tellFailures();
     }
 
-    /** Compares the last write, and makes the next. */
+    /** Verifies a client's last write, and writes the next value. */
     private void use(int number) {
         PlainClient client = Objects.requireNonNull(clients.get(number));
         long last = written.getOrDefault(number, 0L);
@@ -98,7 +100,7 @@ final class ClientSteps {
         written.put(number, last + 1);
     }
 
-    /** Begins a load that depends on the metadata group. */
+    /** Starts a load that depends on the metadata group. */
     Load load() {
         if (clients.isEmpty()) {
             throw new IllegalStateException("the step attach must come first");
@@ -107,8 +109,9 @@ final class ClientSteps {
     }
 
     /**
-     * Each attached client reads and writes every ten seconds, and must not fail. A twentieth as
-     * many others attach a volume, write and detach as often: they need leases, and may fail.
+     * A background load. Each attached client reads and writes every ten seconds, and must not
+     * fail. Another 5% of clients attach, write and detach at the same interval; they need new
+     * leases, and may fail.
      */
     final class Load implements AutoCloseable {
         private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -154,7 +157,7 @@ final class ClientSteps {
             return servedAt.values().stream().filter(at -> at - nanos > 0).count() == all;
         }
 
-        /** Throws what any client has thrown. */
+        /** Stops the load, and rethrows the exception of any client that failed. */
         @Override
         public void close() {
             over = true;
@@ -163,7 +166,7 @@ final class ClientSteps {
         }
     }
 
-    /** The clients of the killed server attach at the others. */
+    /** Kills server-1, and reattaches its clients to the other servers. */
     void kill() {
         processes.process("server-1").destroyForcibly();
         long killed = System.nanoTime();
@@ -184,7 +187,7 @@ final class ClientSteps {
         tellFailures();
     }
 
-    /** The killed server starts again. */
+    /** Restarts the killed server, and measures the resync. */
     void back() {
         processes.control("restart", "server-1");
         group.overstateDevices();
@@ -193,7 +196,7 @@ final class ClientSteps {
                 processes.measure(() -> Timing.until(() -> group.status().volumesDegraded() == 0)));
     }
 
-    /** Each client reads and writes every two seconds meanwhile. */
+    /** Drains server-1 while each client reads and writes every two seconds. */
     void drain() {
         ServerId server = new ServerId("server-1");
         long leases = held(server);
@@ -227,7 +230,7 @@ final class ClientSteps {
                         .count();
     }
 
-    /** A volume with 100 blocks spread over it. */
+    /** Measures operations on a sparse volume that contains 100 scattered blocks. */
     void thin(int gib) {
         String name = prefix + "thin-" + gib;
         long bytes = (long) gib << 30;

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Measures the metadata group. */
+/** Benchmark steps that measure the metadata group. */
 record GroupSteps(Processes processes, MetadataClient client) {
     private static final int CALLERS = 64;
     private static final Duration HEARTBEAT = Duration.ofMillis(400);
@@ -41,7 +41,9 @@ record GroupSteps(Processes processes, MetadataClient client) {
         return (Answer.Status) client.ask(new Query.ShowStatus());
     }
 
-    /** Tells the group that devices have a PiB. Real ones of that size would reserve disk space. */
+    /**
+     * Registers each device with a size of 1 PiB. Real devices that large would reserve disk space.
+     */
     void overstateDevices() {
         Answer.Servers all = (Answer.Servers) client.ask(new Query.ListServers());
         for (ServerRow row : all.servers()) {
@@ -154,7 +156,10 @@ record GroupSteps(Processes processes, MetadataClient client) {
                 "  an empty peer is a member %.1f s after its start%n", Timing.since(began));
     }
 
-    /** Servers that are sessions only. The real ones are killed: they would dial these. */
+    /**
+     * Simulates servers that only send heartbeats. Kills the real ones, which would connect to
+     * them.
+     */
     void sessions(int count, int seconds) {
         processes.running().tailMap("server").values().forEach(ProcessHandle::destroyForcibly);
         Set<ServerId> known =
@@ -184,7 +189,7 @@ record GroupSteps(Processes processes, MetadataClient client) {
         CompletableFuture<Void> beating = Timing.atOnce(CALLERS, sender);
         Timing.until(() -> status().serversAlive() == count);
         System.out.printf("  all are alive after %.1f s%n", Timing.since(registered));
-        Timing.pause(Duration.ofSeconds(seconds)); // for the compiler
+        Timing.pause(Duration.ofSeconds(seconds)); // JIT warm-up
         long index = status().appliedIndex();
         beats.set(0);
         double took = Timing.seconds(() -> rest(seconds));
@@ -196,7 +201,9 @@ record GroupSteps(Processes processes, MetadataClient client) {
         clients.forEach(MetadataClient::close);
     }
 
-    /** On a port of this cluster, at a loopback address of its own. */
+    /**
+     * Registers a simulated server with its own loopback address and one of this cluster's ports.
+     */
     private void register(ServerId id, int number, int port) {
         UUID identity = new UUID(1, number);
         String host = "127.1.%d.%d".formatted(number / 250, 1 + number % 250);

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A running cluster of {@code ops/local-cluster}, and what its processes cost. */
+/** Controls a running {@code ops/local-cluster}, and measures the resource use of its processes. */
 record Processes(String script, Path directory) {
 
     /** Runs the script; returns what it printed. */
@@ -52,7 +52,7 @@ record Processes(String script, Path directory) {
         return env().get("metadata").asText();
     }
 
-    /** Where clients connect, in the order of the servers. */
+    /** Returns the NBD addresses, in server order. */
     List<HostPort> nbd() {
         List<HostPort> all = new ArrayList<>();
         env().get("nbd")
@@ -60,7 +60,7 @@ record Processes(String script, Path directory) {
         return all;
     }
 
-    /** Where the servers answer scrapes. */
+    /** Returns the servers' metrics endpoints. */
     List<String> serverMetrics() {
         return env().get("metrics").properties().stream()
                 .filter(process -> process.getKey().startsWith("server"))
@@ -68,7 +68,7 @@ record Processes(String script, Path directory) {
                 .toList();
     }
 
-    /** The requests that these servers have sent to metadata peers. */
+    /** Returns the total number of requests that these servers have sent to metadata peers. */
     static double metadataRequests(List<String> endpoints) {
         if (endpoints.isEmpty()) {
             throw new IllegalStateException("the cluster exports no metrics; use a new directory");
@@ -90,7 +90,7 @@ record Processes(String script, Path directory) {
         }
     }
 
-    /** The size of the logs of all processes. */
+    /** Returns the total size of all process logs. */
     long logBytes() {
         return running().keySet().stream()
                 .mapToLong(name -> directory.resolve(name).resolve("log").toFile().length())
@@ -111,7 +111,10 @@ record Processes(String script, Path directory) {
         return Objects.requireNonNull(running().get(name));
     }
 
-    /** Prints CPU, memory and threads of each process over some work; returns its seconds. */
+    /**
+     * Runs the work, prints each process's CPU, memory and threads, and returns the elapsed
+     * seconds.
+     */
     double measure(Runnable work) {
         SortedMap<String, ProcessHandle> all = running();
         Map<String, Double> cpu = new HashMap<>();
@@ -140,7 +143,7 @@ record Processes(String script, Path directory) {
                         .replaceAll("\\D", ""));
     }
 
-    /** The lines of a process's log that have a text. */
+    /** Returns the lines of a process's log that contain the text. */
     List<String> logged(String name, String text) {
         return lines(directory.resolve(name).resolve("log"), text);
     }

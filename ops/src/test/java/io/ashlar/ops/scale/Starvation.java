@@ -12,12 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Starves the metadata peers of CPU, by stopping and continuing them, and checks that the overload
- * does not feed itself and ends with its cause.
+ * Starves the metadata peers of CPU with SIGSTOP and SIGCONT. Checks that retries do not amplify
+ * the overload, and that the cluster recovers when the starvation ends.
  */
 final class Starvation {
 
-    /** Longer than a request's timeout, so that the peers find abandoned requests. */
+    /**
+     * Longer than the request timeout, so that the peers see requests that clients have abandoned.
+     */
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
     private static final int INTERVALS = 5;
@@ -40,10 +42,10 @@ final class Starvation {
     }
 
     /**
-     * Runs it.
+     * Runs the starvation test.
      *
-     * @param percent of the time in which the peers run
-     * @throws IllegalStateException naming each limit that was missed
+     * @param percent the percentage of time for which the peers run
+     * @throws IllegalStateException if any limit was exceeded; the message names each one
      */
     void run(int seconds, int percent) {
         if (seconds < INTERVALS || percent < 0 || percent > 99) {
@@ -81,7 +83,7 @@ final class Starvation {
         }
     }
 
-    /** Returns the requests that all servers sent a second, for each interval. */
+    /** Starves the peers, and returns the servers' total requests per second in each interval. */
     private List<Double> starve(int seconds, int percent) {
         List<String> peers =
                 processes.running().headMap("server").values().stream()

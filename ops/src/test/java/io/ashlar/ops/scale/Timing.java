@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** Clock and threads of the measurements. */
+/** Timing and threading helpers for the benchmark steps. */
 final class Timing {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -40,7 +40,7 @@ final class Timing {
         }
     }
 
-    /** A thread for each: clients block in native code. */
+    /** Runs each task on its own platform thread, because clients block in native code. */
     static CompletableFuture<Void> atOnce(int count, IntConsumer work) {
         return CompletableFuture.allOf(
                 IntStream.range(0, count)

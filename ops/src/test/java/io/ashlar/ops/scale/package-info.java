@@ -1,4 +1,7 @@
-/** What {@code ops/bench/scale} runs: many volumes, servers and clients on real processes. */
+/**
+ * The benchmark behind {@code ops/bench/scale}: many volumes, servers and clients on real
+ * processes.
+ */
 @NullMarked
 package io.ashlar.ops.scale;
 
