@@ -31,12 +31,19 @@ public interface MetadataClient extends AutoCloseable {
      * heartbeat mode: its clients return zero, and its servers do not call this method.
      *
      * @param wake a non-blocking callback that would end the delay early
+     * @deprecated Servers send every heartbeat at a fixed interval.
      */
+    @Deprecated
     default Duration rest(Holder process, Runnable wake) {
         return Duration.ZERO;
     }
 
-    /** Ends the delay granted by {@link #rest}. Ashlar's clients do nothing here. */
+    /**
+     * Ends the delay granted by {@link #rest}.
+     *
+     * @deprecated Ashlar's clients do nothing here.
+     */
+    @Deprecated
     default void endRest() {}
 
     @Override
