@@ -4,13 +4,13 @@ import io.ashlar.common.block.BlockRange;
 import io.ashlar.common.block.Payload;
 import io.ashlar.common.id.SnapshotId;
 
-/** What one write does to an extent. Always whole blocks. */
+/** The effect of one write on an extent. A change always covers whole blocks. */
 public sealed interface Change {
 
-    /** Which blocks. */
+    /** Returns the affected blocks. */
     BlockRange range();
 
-    /** New content. */
+    /** Writes new data. */
     record Data(BlockRange range, Payload payload) implements Change {
 
         /** Checks that range and payload agree. */
@@ -22,15 +22,17 @@ public sealed interface Change {
     }
 
     /**
-     * Zeros, without their bytes. Both forms read as zeros; they differ in what block status says.
+     * Zeroes blocks without carrying data. Both forms read as zeros, but block status reports them
+     * differently.
      *
-     * @param trim whether the space is given back (a hole) or stays allocated
+     * @param trim true to leave a hole, false to keep the blocks allocated
      */
     record Zero(BlockRange range, boolean trim) implements Change {}
 
     /**
-     * A snapshot of the extent as it is: what later changes replace is kept for it ({@link Cut}).
-     * It changes no block; its range is one that every extent has.
+     * Takes a snapshot of the extent (see {@link Cut}). Versions that later changes replace are
+     * retained for it. It changes no block; its range is a placeholder that is valid in every
+     * extent.
      */
     record Snapshot(SnapshotId id) implements Change {
 

@@ -3,10 +3,10 @@ package io.ashlar.dataplane.journal;
 import io.ashlar.common.id.SnapshotId;
 
 /**
- * The place of a snapshot in an extent's history: it has what every change up to there did, and
- * nothing of any later one.
+ * A snapshot point: the position of a snapshot in an extent's history. The snapshot includes every
+ * change up to that position and no later one.
  *
- * @param snapshot whose; another try of the same snapshot has another place
- * @param at the position that the cut itself took, as any change does
+ * @param snapshot the snapshot's id; a retry of the same snapshot gets another position
+ * @param at the position, which the snapshot takes in the sequence like any other change
  */
 public record Cut(SnapshotId snapshot, Position at) {}

@@ -5,30 +5,33 @@ import io.ashlar.common.block.Payload;
 import java.util.List;
 
 /**
- * An entry of a mirror's journal. The journal recovers to a prefix of what was appended, and
- * content, {@code last} and {@code stale} are what follows from replaying it (protocol.md, "What is
- * durable").
+ * An entry in a mirror's journal. After a crash, the journal holds a prefix of what was appended.
+ * The mirror's content, {@code last} and {@code stale} are the result of replaying it (protocol.md,
+ * "What is durable").
  */
 public sealed interface JournalRecord {
 
     /**
-     * A change. Sets {@code last} to its position; its blocks are no longer stale, unless there are
-     * snapshots.
+     * Applies a change and sets {@code last} to its position. The blocks are no longer stale,
+     * unless the mirror has snapshots.
      *
-     * @param position where it was first written; {@code seq} is always the last one plus 1
-     * @param change what it does
-     * @param floor highest seq known to be on every required mirror; a cleaner may drop what lies
-     *     at or below it and is superseded
+     * @param position the position at which the change was first written; its seq is always the
+     *     previous one plus 1
+     * @param change the change to apply
+     * @param floor the highest seq known to be on every required mirror; garbage collection may
+     *     drop overwritten changes up to this seq
      */
     record Write(Position position, Change change, long floor) implements JournalRecord {}
 
     /**
-     * A resync begins: {@code last} becomes {@code start}, and the blocks that may differ from the
-     * in-sync mirrors at {@code start} are {@code stale} until they are written or copied; with
-     * snapshots until they are copied, for a write does not bring what those need.
+     * Starts a resync, and sets {@code last} to {@code start}. A stale block becomes current when
+     * it is written or copied. With snapshots only a copy counts, because a write does not bring
+     * the old versions.
      *
-     * @param cuts the extent's snapshots at {@code start}: the mirror has these from now on, and no
-     *     other. What it had before may have been deleted while it was away
+     * @param start the position from which the mirror follows new changes
+     * @param stale the blocks that may differ from the in-sync mirrors at {@code start}
+     * @param cuts the extent's snapshot points at {@code start}; they replace the mirror's own,
+     *     which may have been deleted while it was offline
      */
     record ResyncStart(Position start, BlockSet stale, List<Cut> cuts) implements JournalRecord {
 
@@ -37,18 +40,18 @@ public sealed interface JournalRecord {
             cuts = List.copyOf(cuts);
         }
 
-        /** Of an extent without snapshots. */
+        /** Creates the record for an extent without snapshots. */
         public ResyncStart(Position start, BlockSet stale) {
             this(start, stale, List.of());
         }
 
         /**
-         * The cuts that a mirror has after this record. It does not get back one that it has passed
-         * and dropped: the old versions are gone, and the resync copies only blocks that changed
-         * later.
+         * Returns the snapshot points that a mirror has after this record. A snapshot that the
+         * mirror has already passed and deleted is not restored: its old versions are gone, and the
+         * resync copies only blocks that changed later.
          *
-         * @param last the mirror's position before
-         * @param held its cuts before
+         * @param last the mirror's position before this record
+         * @param held the mirror's snapshot points before this record
          */
         public List<Cut> cutsFor(Position last, List<Cut> held) {
             return cuts.stream()
@@ -61,18 +64,18 @@ public sealed interface JournalRecord {
     }
 
     /**
-     * Blocks as an in-sync mirror holds them, with what its snapshots need of them, replace all
-     * that this mirror has of these blocks, and are no longer stale.
+     * Replaces blocks, including their old versions, with a copy from an in-sync mirror. The blocks
+     * are then no longer stale.
      */
     record CopyPage(PageImage image) implements JournalRecord {}
 
     /**
-     * A good copy of a block that failed verification. Applied only while the block still holds the
-     * change {@code seq}; takes no new seq.
+     * Replaces a block that failed verification with a good copy. It applies only if the block
+     * still holds the change {@code seq}, and does not consume a new seq.
      */
     record Repair(long block, long seq, Payload payload) implements JournalRecord {
 
-        /** Checks the block. */
+        /** Checks the block number. */
         public Repair {
             if (block < 0) {
                 throw new IllegalArgumentException("block " + block);

@@ -5,42 +5,44 @@ import io.ashlar.common.block.Payload;
 import java.util.function.IntPredicate;
 
 /**
- * Some blocks of one page (256 blocks) as a mirror holds them: what resync copies. The arrays run
- * in parallel, one entry for each version of a block, in ascending order of {@code indexes} and
- * then of {@code seqs}: the last is what the block holds, those before it are what snapshots need.
+ * Selected blocks of one page (256 blocks) of a mirror. It is the unit that a resync copies.
  *
- * @param page index of the page in the extent
- * @param indexes of the blocks within the page, 0 to 255
- * @param seqs of the change that each version is; 0 if the block was never written
- * @param kinds what each block is: {@link #DATA}, {@link #ZERO} or {@link #HOLE}; of a version that
- *     only snapshots need also {@link #LOST} or {@link #UNSURE}
- * @param data the blocks of kind {@code DATA}, in order
+ * <p>The arrays are parallel, with one entry per block version, sorted by index and then by seq. A
+ * block's last entry is its current version. Earlier entries are old versions that snapshots need.
+ *
+ * @param page the page's index in the extent
+ * @param indexes the blocks' indexes in the page, 0 to 255
+ * @param seqs the seq of the change that wrote each version, or 0 if the block was never written
+ * @param kinds {@link #DATA}, {@link #ZERO} or {@link #HOLE}; an old version may also be {@link
+ *     #LOST} or {@link #UNSURE}
+ * @param data the content of the entries of kind {@code DATA}, in order
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity only
 public record PageImage(int page, int[] indexes, long[] seqs, byte[] kinds, Payload data) {
 
-    /** Never written or trimmed: reads as zeros, holds no space. */
+    /** A block that was trimmed or never written. It reads as zeros and takes no space. */
     public static final byte HOLE = 0;
 
-    /** Has bytes. */
+    /** A block that holds data. */
     public static final byte DATA = 1;
 
     /** Allocated zeros. */
     public static final byte ZERO = 2;
 
-    /** Never written: told apart from {@link #HOLE} only where a snapshot is surveyed. */
+    /**
+     * A block that was never written. Only a snapshot's block status distinguishes it from a hole.
+     */
     public static final byte ABSENT = 3;
 
-    /** Had bytes that nobody can read any more. */
+    /** A version whose data can no longer be read. */
     public static final byte LOST = 4;
 
     /**
-     * The same, and the seq is but the highest that it can have had. A block has at most one of
-     * these, which comes first.
+     * A lost version whose seq is only an upper bound. A block has at most one, as its first entry.
      */
     public static final byte UNSURE = 5;
 
-    /** Checks that the arrays agree, and that no block has lost what it holds now. */
+    /** Checks that the arrays agree, and that no block's current version is lost. */
     public PageImage {
         int withData = 0;
         for (byte kind : kinds) {
@@ -61,17 +63,17 @@ public record PageImage(int page, int[] indexes, long[] seqs, byte[] kinds, Payl
         }
     }
 
-    /** The blocks of which snapshots lack a version here. */
+    /** Returns a bitmap of the blocks that have a lost old version. */
     public long[] lostMask() {
         return mask(kind -> kind >= LOST);
     }
 
-    /** The blocks of the image as the bits of a page. */
+    /** Returns a bitmap of the blocks in the image. */
     public long[] mask() {
         return mask(_ -> true);
     }
 
-    /** Those of them that have bytes. */
+    /** Returns a bitmap of the blocks that have a version with data. */
     public long[] dataMask() {
         return mask(kind -> kind == DATA);
     }
@@ -86,7 +88,7 @@ public record PageImage(int page, int[] indexes, long[] seqs, byte[] kinds, Payl
         return mask;
     }
 
-    /** Block number, within the extent, of entry {@code i}. */
+    /** Returns the block number in the extent of entry {@code i}. */
     public long block(int i) {
         return (long) page * Blocks.PER_PAGE + indexes[i];
     }

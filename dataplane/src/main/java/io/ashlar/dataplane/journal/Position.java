@@ -1,14 +1,14 @@
 package io.ashlar.dataplane.journal;
 
 /**
- * The place of a change in an extent's history. Orders by epoch, then seq.
+ * The position of a change in an extent's history, ordered by epoch and then by seq.
  *
- * @param epoch the epoch under which the change was first written; 0 before any
- * @param seq the coordinator's running number; 0 before any
+ * @param epoch the epoch in which the change was first written, or 0 before the first change
+ * @param seq the sequence number assigned by the coordinator, or 0 before the first change
  */
 public record Position(long epoch, long seq) implements Comparable<Position> {
 
-    /** Before the first change. */
+    /** The position before the first change. */
     public static final Position START = new Position(0, 0);
 
     @Override

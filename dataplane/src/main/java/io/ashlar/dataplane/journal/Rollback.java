@@ -3,13 +3,13 @@ package io.ashlar.dataplane.journal;
 import io.ashlar.common.block.BlockSet;
 import io.ashlar.metadata.model.FlushedPosition;
 
-/** Recognizes an in-sync mirror that was put back to an older state. */
+/** Detects an in-sync mirror that was restored to an older state. */
 public final class Rollback {
     private Rollback() {}
 
     /**
-     * Whether an in-sync mirror lacks data that the tables record as flushed. It does if its
-     * journal ends too early, or if it is an image from the middle of a resync.
+     * Returns whether an in-sync mirror lacks data that the mapping tables record as flushed. That
+     * is the case if its journal ends too early, or if it is an image from the middle of a resync.
      *
      * @param last the position of the mirror's newest change
      * @param stale the blocks that a resync has yet to copy to it

@@ -1,6 +1,9 @@
 /**
- * What a mirror's history is made of: changes in (epoch, seq) order, copies, resync starts. Pure
- * values shared by wire, disk and the state machines.
+ * The values that make up a mirror's history: changes in (epoch, seq) order, snapshot points,
+ * resync starts, page copies and repairs.
+ *
+ * <p>They perform no I/O, and are shared by the wire format, the device store and the replication
+ * state machines.
  */
 @NullMarked
 package io.ashlar.dataplane.journal;

@@ -7,60 +7,62 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * One device: the journals and maps of all mirrors on it.
+ * A storage device, which holds the journals and block maps of many mirrors.
  *
- * <p>Requests about one mirror take effect in the order of submission, whatever their kind: a read
- * sees every append before it, a sync covers them, a persist follows them. Answers come on threads
- * of the device, that to a read perhaps on the submitter's before {@link #submit} returns, in no
- * guaranteed order between mirrors, nor between reads and the rest; the receiver hands them to the
- * owner of the mirror. A {@code Sync} is one barrier for the whole device and is shared by all that
- * wait.
+ * <p>Requests for one mirror take effect in submission order: a read sees all earlier appends, a
+ * sync covers them, and a persist follows them. A {@code Sync} is a barrier for the whole device,
+ * and concurrent syncs share one disk flush.
+ *
+ * <p>Replies run on the device's threads. The reply to a read may also run on the caller's thread
+ * before {@link #submit} returns. Replies are not ordered between mirrors, or between reads and
+ * other requests. The receiver must hand each reply to the thread that owns the mirror.
  */
 public interface DeviceStore extends AutoCloseable {
 
-    /** Its identity. */
+    /** Returns the device's id. */
     DeviceId device();
 
-    /** What it may hold in all, in bytes. */
+    /** Returns the total capacity in bytes. */
     long capacityBytes();
 
     /**
-     * Bytes of blocks that mirrors may still be given before the device is full: what it takes less
-     * a margin for what is on its way when that is read. As of now; from any thread.
+     * Returns the free space: the bytes of block data that can still be written, less a margin for
+     * writes in flight. Thread-safe.
      */
     long roomBytes();
 
-    /** What recovery found, as it was when the device was opened. */
+    /** Returns the mirrors as recovery found them when the device was opened. */
     List<StoredMirror> recovered();
 
-    /** Asks; never blocks and never throws for an operating failure. */
+    /** Submits a request. Never blocks, and reports I/O failures through the reply. */
     void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply);
 
     /**
-     * As {@link #submit}, but the device need not begin before {@link #unplug}: what comes together
-     * then shares a write, a sync, and the task in which {@code at} runs the replies.
+     * Like {@link #submit}, but the device may defer the request until {@link #unplug}, as with
+     * plugging in the Linux block layer. Requests that are unplugged together share one write, one
+     * sync, and one task on {@code at} for their replies.
      */
     default void submitPlugged(
             MirrorId mirror, StoreRequest request, Executor at, Consumer<StoreAnswer> reply) {
         submit(mirror, request, answer -> at.execute(() -> reply.accept(answer)));
     }
 
-    /** Has the device begin with all that was submitted. */
+    /** Starts all submitted requests. */
     default void unplug() {}
 
-    /** The same, but the device may borrow the caller's thread. */
+    /** Starts all submitted requests, possibly on the caller's thread. */
     default void unplug(Lender lender) {
         unplug();
     }
 
     /**
-     * A hint, whether clients are going to read from this mirror. If not, its large writes need no
-     * page cache. It is taken for true at first, and wears off while only large writes come. From
-     * any thread.
+     * Hints whether clients will read from this mirror. If not, its large writes can bypass the
+     * page cache. The default is true, which expires after a long run of large writes without a
+     * read. Thread-safe.
      */
     default void expectReads(MirrorId mirror, boolean expected) {}
 
-    /** Syncs, notes a clean stop, and lets the device go. Requests still under way are answered. */
+    /** Answers the requests in flight, syncs, records a clean shutdown and releases the device. */
     @Override
     void close();
 }

@@ -1,14 +1,16 @@
 package io.ashlar.dataplane.store;
 
 /**
- * A thread that would rather do a device's short work than wake another. It bears a disk that
- * hangs.
+ * A thread, usually an event loop, that offers to run short device work inline to avoid waking the
+ * device thread. It must tolerate a disk call that hangs.
  */
 public interface Lender {
 
-    /** Runs the work soon, or says false. */
+    /** Runs the work soon and returns true, or declines and returns false. */
     boolean lend(Runnable work);
 
-    /** Whether it serves nobody else, so that it may as well wait for a sync. */
+    /**
+     * Returns whether the thread has no other clients, so that it can afford to wait for a sync.
+     */
     boolean hasTime();
 }

@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether a volume and its snapshots read their unwritten blocks from an origin, and from which. It
- * is part of a mirror's label. A clone that has copied its origin no longer inherits, but the
- * snapshots that were taken before still do.
+ * The parent snapshot ("origin") from which a clone and its snapshots read their unwritten blocks.
+ * It is part of a mirror's label. A clone that has copied all of its parent's data no longer
+ * inherits, but its earlier snapshots still do.
  *
- * @param originVolume the origin's volume id; 0 if nothing inherits
- * @param originSnapshot the origin's snapshot id
- * @param generation as {@link Origin#generation}
- * @param lastSnapshot the highest id of a snapshot that inherits; {@link Long#MAX_VALUE} while the
- *     volume itself does. It never increases
- * @param originExtents how many extents the origin's snapshot has; 0 if that is not known
- * @param originCut the snapshot's position in the origin's extent with this mirror's index, which
- *     tells it from an abandoned attempt; {@link Position#START} if there is none, or it is not
- *     known
+ * @param originVolume the parent's volume id, or 0 if nothing inherits
+ * @param originSnapshot the parent's snapshot id
+ * @param generation see {@link Origin#generation}
+ * @param lastSnapshot the highest id of a snapshot that inherits, or {@link Long#MAX_VALUE} while
+ *     the volume itself does; it never increases
+ * @param originExtents the number of extents in the parent snapshot, or 0 if unknown
+ * @param originCut the snapshot point in the parent's extent with this mirror's index, which
+ *     distinguishes the snapshot from an abandoned attempt; {@link Position#START} if there is none
+ *     or it is unknown
  */
 public record Lineage(
         long originVolume,
@@ -33,15 +33,15 @@ public record Lineage(
         int originExtents,
         Position originCut) {
 
-    /** Neither the volume nor any of its snapshots inherits. */
+    /** The lineage if neither the volume nor any of its snapshots inherits. */
     public static final Lineage NONE = new Lineage(0, 0, 0, 0);
 
-    /** Without the position of the origin's snapshot. */
+    /** Creates a lineage in which the parent's snapshot point is unknown. */
     public Lineage(long originVolume, long originSnapshot, int generation, long lastSnapshot) {
         this(originVolume, originSnapshot, generation, lastSnapshot, 0, Position.START);
     }
 
-    /** Of a volume with this origin and these snapshots. */
+    /** Returns the lineage of a volume with this parent and these snapshots. */
     public static Lineage of(Optional<Origin> origin, List<SnapshotRow> snapshots) {
         if (origin.isPresent()) {
             return of(origin.get(), Long.MAX_VALUE);
@@ -61,12 +61,12 @@ public record Lineage(
                 lastSnapshot);
     }
 
-    /** The same with the position of the origin's snapshot. */
+    /** Returns a copy with the parent's extent count and snapshot point. */
     public Lineage withOriginCut(int extents, Position cut) {
         return new Lineage(originVolume, originSnapshot, generation, lastSnapshot, extents, cut);
     }
 
-    /** The same for the extent with this index, given all cuts of the origin's snapshot. */
+    /** Returns a copy for one extent, given the parent's snapshot points in all extents. */
     public Lineage inExtent(int index, List<ExtentCut> cuts) {
         if (originVolume == 0) {
             return this;
@@ -78,17 +78,17 @@ public record Lineage(
                         : Position.START);
     }
 
-    /** Whether {@link #originExtents} and {@link #originCut} are known. */
+    /** Returns whether {@link #originExtents} and {@link #originCut} are known. */
     public boolean knowsOriginCut() {
         return originExtents > 0;
     }
 
-    /** The origin of the volume itself. */
+    /** Returns the parent of the volume itself. */
     public Optional<Origin> origin() {
         return originOf(Long.MAX_VALUE);
     }
 
-    /** The origin of the volume's snapshot with this id. */
+    /** Returns the parent of the volume's snapshot with this id. */
     public Optional<Origin> originOf(long snapshot) {
         return originVolume == 0 || snapshot > lastSnapshot
                 ? Optional.empty()

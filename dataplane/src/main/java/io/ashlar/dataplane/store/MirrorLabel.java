@@ -7,19 +7,19 @@ import io.ashlar.common.id.VolumeId;
 import java.util.Optional;
 
 /**
- * What a device keeps beside a mirror's blocks, so that the mapping tables can be rebuilt from
- * devices alone.
+ * The metadata that a device stores with each mirror. The mapping tables can be rebuilt from these
+ * labels alone.
  *
- * @param cluster which cluster it belongs to
- * @param volume whose slice it is
- * @param volumeName at the time of the last activation
- * @param volumeBytes size of the volume at that time
- * @param extent what it is a copy of
- * @param extentIndex the extent's place in the volume
- * @param extentBlocks size of the extent
- * @param key by which the volume is encrypted, if it is, as it was wrapped at that time
- * @param lineage whether the volume is a clone; empty if only versions that did not record it have
- *     labelled the mirror
+ * @param cluster the cluster that owns the mirror
+ * @param volume the volume that the extent belongs to
+ * @param volumeName the volume's name at the last activation
+ * @param volumeBytes the volume's size at the last activation
+ * @param extent the extent that the mirror is a replica of
+ * @param extentIndex the extent's index in the volume
+ * @param extentBlocks the extent's size in blocks
+ * @param key the wrapped key of an encrypted volume, as of the last activation
+ * @param lineage the parent of a clone; empty if only versions that did not record it have labelled
+ *     the mirror
  */
 public record MirrorLabel(
         ClusterId cluster,
@@ -32,7 +32,7 @@ public record MirrorLabel(
         Optional<WrappedKey> key,
         Optional<Lineage> lineage) {
 
-    /** Of a volume whose lineage is not known. */
+    /** Creates a label with an unknown lineage. */
     public MirrorLabel(
             ClusterId cluster,
             VolumeId volume,
@@ -54,7 +54,7 @@ public record MirrorLabel(
                 Optional.empty());
     }
 
-    /** Of a volume that is not encrypted. */
+    /** Creates a label for an unencrypted volume. */
     public MirrorLabel(
             ClusterId cluster,
             VolumeId volume,
@@ -74,7 +74,7 @@ public record MirrorLabel(
                 Optional.empty());
     }
 
-    /** The same of an encrypted volume. */
+    /** Returns a copy with another key. */
     public MirrorLabel with(Optional<WrappedKey> other) {
         return new MirrorLabel(
                 cluster,
@@ -88,7 +88,7 @@ public record MirrorLabel(
                 lineage);
     }
 
-    /** The same with another lineage. */
+    /** Returns a copy with another lineage. */
     public MirrorLabel withLineage(Optional<Lineage> other) {
         return new MirrorLabel(
                 cluster,

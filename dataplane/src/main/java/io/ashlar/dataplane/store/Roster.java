@@ -5,15 +5,15 @@ import io.ashlar.metadata.model.EpochStart;
 import java.util.List;
 
 /**
- * What a mirror last heard of its extent's in-sync set.
+ * A mirror's latest copy of its extent's in-sync set.
  *
- * @param setVersion version of the set
- * @param inSync its members
+ * @param setVersion the version of the set
+ * @param inSync the members of the set
  * @param history the extent's epoch history
  */
 public record Roster(long setVersion, List<MirrorId> inSync, List<EpochStart> history) {
 
-    /** Before the first activation. */
+    /** The value before the first activation. */
     public static final Roster NONE = new Roster(0, List.of(), List.of());
 
     /** Copies the lists. */

@@ -1,15 +1,16 @@
 package io.ashlar.dataplane.store;
 
 /**
- * A mirror's durable words, replaced as a whole and on stable storage before they are acted on.
+ * The persistent protocol state of a mirror. It is replaced atomically, and is durable before the
+ * mirror acts on it.
  *
- * @param accepted the highest epoch it has accepted; never decreases
- * @param suspect whether it may have lost unflushed data (P5)
- * @param maxTermNanos the longest promise it has ever granted
- * @param roster what it knows of the in-sync set
+ * @param accepted the highest epoch that the mirror has accepted; it never decreases
+ * @param suspect whether the mirror may have lost unflushed data (protocol.md, P5)
+ * @param maxTermNanos the duration of the longest read lease that the mirror has ever granted
+ * @param roster the mirror's copy of the in-sync set
  */
 public record Standing(long accepted, boolean suspect, long maxTermNanos, Roster roster) {
 
-    /** Of a new mirror. */
+    /** The state of a new mirror. */
     public static final Standing NEW = new Standing(0, false, 0, Roster.NONE);
 }

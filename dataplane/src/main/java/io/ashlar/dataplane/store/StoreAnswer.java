@@ -8,34 +8,34 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.PageImage;
 import java.util.List;
 
-/** What a device answers to a {@link StoreRequest}. */
+/** A device's reply to a {@link StoreRequest}. */
 public sealed interface StoreAnswer {
 
-    /** Done. */
+    /** The request succeeded. */
     record Done() implements StoreAnswer {}
 
-    /** To {@code Read}. */
+    /** The reply to {@code Read} and {@code ReadAsOf}. */
     record Blocks(Payload payload) implements StoreAnswer {}
 
     /**
-     * To {@code Verify}: all is well.
+     * The reply to {@code Verify} if no block is damaged.
      *
-     * @param bytes of blocks that were read
+     * @param bytes the bytes of block data that were read
      */
     record Verified(long bytes) implements StoreAnswer {}
 
-    /** To {@code ListChanged}. */
+    /** The reply to {@code ListChanged}. */
     record Changed(BlockSet blocks) implements StoreAnswer {}
 
-    /** To {@code Survey}: one kind a block. */
+    /** The reply to a block status request, with one kind per block (see {@code PageImage}). */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Kinds(byte[] kinds) implements StoreAnswer {}
 
     /**
-     * To {@code ListCuts}.
+     * The reply to {@code ListCuts}.
      *
-     * @param cuts in the order of their positions
-     * @param nextBytes what another one may take of the device's room
+     * @param cuts the snapshot points, in order of position
+     * @param nextBytes the free space that another snapshot would reserve
      */
     record Cuts(List<Cut> cuts, long nextBytes) implements StoreAnswer {
 
@@ -45,23 +45,25 @@ public sealed interface StoreAnswer {
         }
     }
 
-    /** To {@code ReadImage}. */
+    /** The reply to {@code ReadImage}. */
     record Image(PageImage image) implements StoreAnswer {}
 
-    /** To {@code ReadTail}. */
+    /** The reply to {@code ReadTail}. */
     record Tail(List<JournalRecord.Write> records) implements StoreAnswer {}
 
     /**
-     * Verification failed for some blocks of a read or {@code Verify}.
+     * Some blocks of a read or {@code Verify} failed their checksum.
      *
-     * @param bad which blocks, with the seq of the change that each should hold, in parallel
+     * @param bad the numbers of the damaged blocks
+     * @param seqs for each damaged block, the seq of the change that it should hold
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Corrupt(long[] bad, long[] seqs) implements StoreAnswer {}
 
     /**
-     * Not done. {@code NO_SPACE}: nothing was appended and the device works on. {@code NOT_FOUND}:
-     * no such mirror. {@code IO}: the device failed, and every later request fails too.
+     * The request failed. With {@code NO_SPACE}, nothing was appended and the device keeps working.
+     * {@code NOT_FOUND} means that the mirror does not exist. With {@code IO}, the device has
+     * failed, and all later requests fail too.
      */
     record Failed(ErrorCode code, String message) implements StoreAnswer {}
 }

@@ -7,64 +7,64 @@ import io.ashlar.dataplane.journal.Cut;
 import io.ashlar.dataplane.journal.JournalRecord;
 import java.util.Set;
 
-/** What can be asked of one mirror on a device. */
+/** A request for one mirror on a device. */
 public sealed interface StoreRequest {
 
     /**
-     * Makes the mirror, all zeros, durably. One that exists with the same extent takes the label,
-     * and grows if that says so; the new blocks are zeros. It never shrinks.
+     * Durably creates the mirror, filled with zeros. If it exists for the same extent, it takes the
+     * new label and grows as needed; new blocks are zeros. A mirror never shrinks.
      */
     record Create(MirrorLabel label) implements StoreRequest {}
 
-    /** Ends the mirror and gives its space back, durably. Done at once if there is none. */
+    /** Durably deletes the mirror and frees its space. Succeeds if the mirror does not exist. */
     record Drop() implements StoreRequest {}
 
-    /** Replaces the mirror's standing, durably. */
+    /** Durably replaces the mirror's persistent state. */
     record Persist(Standing standing) implements StoreRequest {}
 
     /**
-     * Appends to the journal. Answered when a crash of the process can no longer lose it. A {@code
-     * Write} whose seq is not the mirror's last plus 1 is refused with {@code INVALID}: after a
-     * failed append, those already queued behind it must not leave a gap.
+     * Appends a record to the journal. The reply comes once the record would survive a process
+     * crash. A {@code Write} whose seq is not the mirror's last plus 1 fails with {@code INVALID},
+     * so that appends queued behind a failed one cannot leave a gap.
      */
     record Append(JournalRecord record) implements StoreRequest {}
 
-    /** Makes everything appended before durable: a loss of power can no longer lose it. */
+    /** Makes all earlier appends durable, so that they survive a power loss. */
     record Sync() implements StoreRequest {}
 
-    /** Reads blocks, verified; what has no bytes reads as zeros. */
+    /** Reads blocks and verifies their checksums. Blocks without data read as zeros. */
     record Read(BlockRange range) implements StoreRequest {}
 
     /**
-     * Reads the blocks of {@code page}, and what is stored of its map, as the disk holds them,
-     * whatever memory holds of them too. Nobody waits for it: it may take long.
+     * Scrubs the blocks of {@code page} and its stored map page, reading from the disk and
+     * bypassing all caches. It runs in the background and may take long.
      */
     record Verify(int page) implements StoreRequest {}
 
-    /** Which blocks hold a change with a higher seq than {@code after}, trims included. */
+    /** Lists the blocks whose last change, including trims, has a seq above {@code after}. */
     record ListChanged(long after) implements StoreRequest {}
 
     /**
-     * Reads blocks as a snapshot has them. {@code NOT_FOUND} if the mirror does not have this very
-     * cut, or not yet all of these blocks.
+     * Reads blocks from a snapshot. Fails with {@code NOT_FOUND} if the mirror lacks exactly this
+     * snapshot point, or if a resync has yet to copy some of the blocks.
      */
     record ReadAsOf(Cut cut, BlockRange range) implements StoreRequest {}
 
-    /** The kind of every block as a snapshot has it; refused as {@code ReadAsOf}. */
+    /** Returns the block status of a range in a snapshot. Fails like {@code ReadAsOf}. */
     record SurveyAsOf(Cut cut, BlockRange range) implements StoreRequest {}
 
     /**
-     * Which blocks of a range hold a change above {@code after} as a snapshot has them; refused as
-     * {@code ReadAsOf}.
+     * Returns the status of the blocks in a snapshot that changed after seq {@code after}. Fails
+     * like {@code ReadAsOf}.
      */
     record ListSince(Cut cut, long after, BlockRange range) implements StoreRequest {}
 
-    /** Which snapshots the mirror has. */
+    /** Lists the mirror's snapshot points. */
     record ListCuts() implements StoreRequest {}
 
     /**
-     * Gives up the snapshots that are not in {@code keep}, but {@code known} to whoever made the
-     * list. Their space comes back little by little.
+     * Deletes the snapshots that are in {@code known} but not in {@code keep}. Snapshots that the
+     * sender did not know of stay. The space is reclaimed in the background.
      */
     record KeepSnapshots(Set<SnapshotId> keep, KnownIds known) implements StoreRequest {
 
@@ -74,19 +74,20 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** The kind of every block of {@code range} (see {@code PageImage}). */
+    /** Returns the block status of a range: one kind per block (see {@code PageImage}). */
     record Survey(BlockRange range) implements StoreRequest {}
 
     /**
-     * The blocks of {@code page} whose bits are set in {@code mask}, verified, with what snapshots
-     * need of them. Perhaps only the first of them, at least one: as many as one message carries.
+     * Reads and verifies the blocks of {@code page} that {@code mask} selects, with the old
+     * versions that snapshots need. If they do not fit into one message, the reply has a prefix of
+     * at least one block.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record ReadImage(int page, long[] mask) implements StoreRequest {}
 
     /**
-     * The changes with {@code from <= seq <= to}, in order, as many as {@code maxBytes} of payload
-     * hold but at least one. All above the floor are kept.
+     * Reads the changes with {@code from <= seq <= to} in order, up to {@code maxBytes} of payload
+     * but at least one change. The device retains all changes above the mirror's floor.
      */
     record ReadTail(long from, long to, int maxBytes) implements StoreRequest {}
 }

@@ -3,24 +3,24 @@ package io.ashlar.dataplane.store;
 import io.ashlar.metadata.model.DeviceGeneration;
 
 /**
- * What a device remembers of its server's starts, to recognize that it is an older image of itself
- * (protocol.md, "Rolled-back servers"). It is stored before the server registers, so the tables
- * have either {@code own} or, if that registration did not arrive, {@code base}.
+ * A device's record of its server's starts. It detects that the device was restored from an older
+ * image (protocol.md, "Rolled-back servers"). It is stored before the server registers, so the
+ * mapping tables hold {@code own}, or {@code base} if the registration did not arrive.
  *
- * @param base the generation that the tables had at the last start
- * @param own the generation that the last start registered, or tried to
- * @param rolledBack whether a rollback was found that the tables do not know of yet
+ * @param base the generation in the mapping tables at the last start
+ * @param own the generation that the last start registered, or tried to register
+ * @param rolledBack whether a rollback was detected that is not yet in the mapping tables
  */
 public record StoredGeneration(DeviceGeneration base, DeviceGeneration own, boolean rolledBack) {
-    /** Of a new device, or one that only earlier versions have opened. */
+    /** The value for a new device, or one that only earlier versions have opened. */
     public static final StoredGeneration NONE =
             new StoredGeneration(DeviceGeneration.NONE, DeviceGeneration.NONE, false);
 
     /**
-     * What to store at a start.
+     * Returns the value to store when the server starts.
      *
-     * @param registered the device's generation in the tables
-     * @param token random
+     * @param registered the device's generation in the mapping tables
+     * @param token a random number
      */
     public StoredGeneration next(DeviceGeneration registered, long token) {
         boolean ours = registered.token() == own.token() && registered.number() <= own.number();
@@ -36,7 +36,7 @@ public record StoredGeneration(DeviceGeneration base, DeviceGeneration own, bool
         return new StoredGeneration(registered, next, rolledBack || !current);
     }
 
-    /** After the tables have recorded the rollback. */
+    /** Returns the value to store once the mapping tables have recorded the rollback. */
     public StoredGeneration reported() {
         return new StoredGeneration(base, own, false);
     }

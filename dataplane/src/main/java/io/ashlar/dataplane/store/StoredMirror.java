@@ -7,17 +7,16 @@ import io.ashlar.dataplane.journal.Position;
 import java.util.List;
 
 /**
- * A mirror as a device's recovery found it.
+ * The state of a mirror on a device.
  *
- * @param id its logical id
- * @param label whose copy it is
- * @param standing its durable words; {@code suspect} already includes what recovery found (the
- *     machine's boot id changed without a clean stop, the log ends before the last completed sync,
- *     an earlier sync failed)
- * @param last position of its newest change
- * @param stale blocks of an unfinished resync
- * @param cuts the snapshots that it has
- * @param floor the highest seq that its journal knows to be committed
+ * @param id the mirror's id
+ * @param label the volume and extent that it belongs to
+ * @param standing its persistent state; recovery has set {@code suspect} if the machine rebooted
+ *     without a clean shutdown, the log ends before the last completed sync, or a sync failed
+ * @param last the position of its newest change
+ * @param stale the blocks that an unfinished resync has yet to copy
+ * @param cuts its snapshot points
+ * @param floor the highest seq that its journal records as committed
  */
 public record StoredMirror(
         MirrorId id,
@@ -27,7 +26,7 @@ public record StoredMirror(
         BlockSet stale,
         List<Cut> cuts,
         long floor) {
-    /** Without a known floor. */
+    /** Creates a value with an unknown floor. */
     public StoredMirror(
             MirrorId id,
             MirrorLabel label,
@@ -43,7 +42,7 @@ public record StoredMirror(
         cuts = List.copyOf(cuts);
     }
 
-    /** The same mirror, which may have lost unflushed data. */
+    /** Returns a copy that is marked as possibly having lost unflushed data. */
     public StoredMirror asSuspect() {
         Standing now = standing;
         return new StoredMirror(

@@ -3,8 +3,10 @@ package io.ashlar.dataplane.store.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Bytes that are written by their position. */
+/** A destination for positional writes. */
 public interface ByteSink {
-    /** Writes all that remains in {@code source}; the file grows if it must. */
+    /**
+     * Writes the remaining bytes of {@code source} at an offset, extending the file if necessary.
+     */
     void write(ByteBuffer source, long at) throws IOException;
 }

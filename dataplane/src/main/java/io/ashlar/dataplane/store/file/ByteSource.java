@@ -3,15 +3,18 @@ package io.ashlar.dataplane.store.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Bytes that are read by their position. */
+/** A source for positional reads. */
 public interface ByteSource {
 
-    /** Fills {@code target} as far as there is anything; returns how many bytes were read. */
+    /**
+     * Reads until {@code target} is full or the file ends, and returns the number of bytes read.
+     */
     int read(ByteBuffer target, long at) throws IOException;
 
     /**
-     * The same without what the disk cannot read, which is as bad as bytes that do not match their
-     * checksum and is mended the same way. A disk that is gone shows when it is written or synced.
+     * Returns a view that turns read errors into short reads. Callers then treat an unreadable
+     * sector like a checksum mismatch, and repair it the same way. A disk that has failed
+     * completely is detected at the next write or sync.
      */
     default ByteSource legible() {
         return (target, at) -> {
@@ -19,7 +22,7 @@ public interface ByteSource {
             try {
                 read(target, at);
             } catch (IOException e) {
-                // What was read before is good.
+                // The bytes that were read before the error are valid.
             }
             return target.position() - from;
         };

@@ -1,21 +1,24 @@
 package io.ashlar.dataplane.store.file;
 
-/** What the page cache has of a file: read without waiting for the disk. Any thread. */
+/** Non-blocking reads of a file from the page cache. Thread-safe. */
 public interface CachedBytes {
 
-    /** The most that is read at once, in bytes. */
+    /** The maximum length of one read, in bytes. */
     int MOST = 64 << 10;
 
-    /** Takes bytes out of an array that is used for others as soon as it returns. */
+    /** Receives the bytes of a read. The array is reused as soon as the call returns. */
     interface Sink {
         void take(byte[] bytes);
     }
 
     /**
-     * Gives all of it to the sink, from index 0 on, if it is there; else asks nothing of the disk.
+     * Passes the range to the sink, starting at index 0, if all of it is cached. Otherwise returns
+     * false, normally without starting disk I/O.
      */
     boolean read(int length, long at, Sink sink);
 
-    /** The same, but has the disk fetch what is not there, which may take a moment. */
+    /**
+     * Like {@link #read}, but starts fetching missing pages from the disk, which may block briefly.
+     */
     boolean fetch(int length, long at, Sink sink);
 }

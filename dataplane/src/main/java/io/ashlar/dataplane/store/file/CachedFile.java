@@ -7,14 +7,15 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 
 /**
- * The page cache's part of a file, by {@code preadv2} with {@code RWF_NOWAIT}: that returns at once
- * where bytes are missing, but has the kernel begin to fetch them, and a thread that begins may
- * wait for room in the disk's queue. So after a miss the next reads look first, by {@code mincore},
- * whether all is there; where nothing has been missing for long that would only cost.
+ * Reads a file from the page cache, using {@code preadv2} with {@code RWF_NOWAIT}.
+ *
+ * <p>On a cache miss that call returns early, but it also starts readahead, which can block when
+ * the disk's queue is full. After a miss, the next reads therefore check residency with {@code
+ * mincore} first. The check is skipped again after a long run of hits, to save the system call.
  */
 final class CachedFile implements CachedBytes, AutoCloseable {
 
-    /** So many reads look first after one that found something missing. */
+    /** The number of reads after a miss that call {@code mincore} first. */
     private static final int CHECKS_AFTER_MISS = 1 << 10;
 
     private static final ThreadLocal<Memory> MEMORY = ThreadLocal.withInitial(Memory::new);
@@ -25,12 +26,12 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     private final InFlightWrites inFlight;
     private volatile int checksLeft = CHECKS_AFTER_MISS;
 
-    /** Says which bytes are on their way to the disk: the cache may have older ones. */
+    /** Tells whether a range has direct writes in flight, so that cached pages may be stale. */
     interface InFlightWrites {
         boolean test(long at, int length);
     }
 
-    /** Of each thread that reads: where the kernel puts bytes, and what tells it so. */
+    /** The per-thread buffers for the system calls. */
     private static final class Memory {
         final byte[] copy = new byte[MOST];
         final MemorySegment bytes = Arena.ofAuto().allocate(MOST, Long.BYTES);
@@ -39,9 +40,9 @@ final class CachedFile implements CachedBytes, AutoCloseable {
     }
 
     /**
-     * Opens {@code path} once more, of which no byte beyond {@code length} will be read.
+     * Opens a second descriptor for {@code path}. Only the first {@code length} bytes will be read.
      *
-     * @throws IOException if this system cannot read so
+     * @throws IOException if the file cannot be opened or mapped
      */
     CachedFile(Path path, long length, InFlightWrites inFlight) throws IOException {
         this.inFlight = inFlight;
@@ -64,7 +65,7 @@ final class CachedFile implements CachedBytes, AutoCloseable {
                 checksLeft = CHECKS_AFTER_MISS;
                 return false;
             }
-            checksLeft = left - 1; // a lost update among threads costs one look
+            checksLeft = left - 1; // a lost update costs one extra check
         }
         if (take(memory, length, at, sink)) {
             return true;

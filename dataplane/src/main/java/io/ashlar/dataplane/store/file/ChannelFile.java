@@ -10,15 +10,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file in a directory, read and written through the page cache. It counts its length itself: a
- * file system that was asked for a file's state notes the exact time of the next write, and then
- * has more to sync than the data.
+ * A device file backed by a {@code FileChannel}, with optional direct I/O.
+ *
+ * <p>It tracks the file's length itself. After a {@code stat} call, the file system records a
+ * fine-grained timestamp for the next write, and the next sync must then write the inode too.
  */
 final class ChannelFile implements DeviceFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChannelFile.class);
 
-    /** What goes through memory outside the heap, which the JDK takes as large as it is told to. */
+    /**
+     * The maximum transfer for heap buffers: the JDK allocates a direct buffer of the same size.
+     */
     private static final int PIECE = 1 << 20;
 
     private final Path path;
@@ -57,7 +60,10 @@ final class ChannelFile implements DeviceFile {
         grown(to);
     }
 
-    /** Java reports ENOSPC only as a localized text; other errors end with the headroom. */
+    /**
+     * Retries a failed write as long as headroom can be released. Java reports ENOSPC only as
+     * localized text, so all errors are retried.
+     */
     private int writePiece(ByteBuffer source, long at) throws IOException {
         while (true) {
             try {
@@ -119,12 +125,12 @@ final class ChannelFile implements DeviceFile {
     @Override
     public boolean reserve(long at, long length) {
         if (headroom.isDepleted()) {
-            return false; // what is free now was released for overwrites
+            return false; // the free space is reserved for overwrites
         }
         try (NativeFile file = NativeFile.openToWrite(path)) {
             return file.reserve(at, length);
         } catch (IOException | LinkageError e) {
-            return true; // not now, or not on this system: the write finds out
+            return true; // cannot preallocate; a later write will report ENOSPC
         }
     }
 
@@ -210,7 +216,7 @@ final class ChannelFile implements DeviceFile {
     @Override
     public void sync() throws IOException {
         settle();
-        channel.force(false); // fdatasync: the length on disk is synced when it changed
+        channel.force(false); // fdatasync, which also syncs a changed length
     }
 
     @Override
@@ -219,11 +225,11 @@ final class ChannelFile implements DeviceFile {
         directWriter.ifPresent(DirectWriter::close);
         if (cached.isPresent()) {
             CachedFile bytes = cached.get();
-            cached = Optional.empty(); // closed once, however often this is
+            cached = Optional.empty(); // makes close() idempotent
             bytes.close();
         }
         if (onDisk.orElse(this) instanceof DirectReader reader) {
-            onDisk = Optional.empty(); // closed once, however often this is
+            onDisk = Optional.empty(); // makes close() idempotent
             reader.close();
         }
     }

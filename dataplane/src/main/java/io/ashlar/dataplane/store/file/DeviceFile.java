@@ -3,55 +3,57 @@ package io.ashlar.dataplane.store.file;
 import java.io.IOException;
 import java.util.Optional;
 
-/** An open file of a device. Positional; reads and syncs may run beside writes. */
+/**
+ * An open file of a device. I/O is positional. Reads and syncs may run concurrently with writes.
+ */
 public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
 
-    /** Its length now, in bytes. */
+    /** Returns the current length in bytes. */
     long size() throws IOException;
 
     /**
-     * The same file for bytes that nobody is going to read soon: they may go past the page cache.
-     * They need a {@link #sync} like any others. To be asked for as the file is opened: later its
-     * name may be another's.
+     * Returns a writer that may use direct I/O, for data that will not be read soon. Its writes
+     * need a {@link #sync} like any others. Call this right after opening: it reopens the path,
+     * which could later refer to another file.
      */
     default WriteBehind uncached() {
         return WriteBehind.through(this);
     }
 
     /**
-     * Has the file system set space aside for bytes that are not written yet; {@code size} stays as
-     * it is. False if it has none left; true where it cannot do so, too.
+     * Preallocates a range without changing {@link #size}. Returns false only if the file system is
+     * out of space; it returns true if preallocation is unsupported.
      */
     boolean reserve(long at, long length) throws IOException;
 
     /**
-     * Keeps so many bytes available for overwrites in this device's files, on a file system where
-     * those need new space. False while they are not all there: the device then has to count as
-     * full. Cheap unless it returned false; {@code bytes} is the same in each call.
+     * Keeps space available for overwrites on a copy-on-write file system. Returns false while some
+     * of it is missing, and the device must then count as full. The call is cheap after it has
+     * returned true. Every call must pass the same {@code bytes}.
      */
     default boolean keepHeadroom(long bytes) {
         return true;
     }
 
-    /** Makes it shorter; what was set aside behind its new end goes, too. */
+    /** Truncates the file, which also frees the space preallocated beyond the new end. */
     void truncate(long length) throws IOException;
 
-    /** How many bytes the file system has given it, those included that were set aside. */
+    /** Returns the number of bytes allocated to the file, including preallocated space. */
     long reserved();
 
     /**
-     * The same bytes as the disk holds them, past the page cache; this file itself where the file
-     * system has no way to tell. For the thread that owns the device.
+     * Returns a reader that bypasses the page cache, or this file if direct I/O is unsupported.
+     * Call it only on the device thread.
      */
     ByteSource onDisk();
 
     /**
-     * What the page cache has of the first {@code length} bytes, which need not all be there yet;
-     * empty where this system cannot tell. Closed with this file.
+     * Returns a non-blocking reader for the first {@code length} bytes, which need not exist yet.
+     * Returns empty if the system does not support it. The reader is closed with this file.
      */
     Optional<CachedBytes> cached(long length);
 
-    /** Returns when every write that returned before the call is on stable storage. */
+    /** Blocks until every write that returned before this call is on stable storage. */
     void sync() throws IOException;
 
     @Override

@@ -4,27 +4,27 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The files of one device: every byte that the store puts on a disk passes here, so that a test can
- * stop the world after any operation and lose what was not synced.
+ * The files of one device. All of the store's disk I/O goes through this interface, so tests can
+ * simulate a crash after any operation and drop the unsynced writes.
  */
 public interface DeviceFiles extends AutoCloseable {
 
-    /** Whether there is such a file. */
+    /** Returns whether the file exists. */
     boolean exists(String name) throws IOException;
 
-    /** Opens a file if it is there. */
+    /** Opens a file, or returns empty if it does not exist. */
     Optional<DeviceFile> open(String name) throws IOException;
 
-    /** Makes a file, or makes it empty; durable after {@link #syncNames}. */
+    /** Creates or truncates a file. Its directory entry is durable after {@link #syncNames}. */
     DeviceFile create(String name) throws IOException;
 
-    /** Returns when the names of all files made before are on stable storage. */
+    /** Syncs the directory, which makes the entries of all created files durable. */
     void syncNames() throws IOException;
 
-    /** Where the device is, for messages. */
+    /** Returns the device's location, for use in messages. */
     String place();
 
-    /** Closes what is still open and lets the device go; another may open it. */
+    /** Closes all open files and releases the device's lock. */
     @Override
     void close() throws IOException;
 }

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Reads a file from its disk with direct I/O: what the page cache has of it and is not on the disk
- * yet is written there first, and nothing enters the cache. One reader at a time, any thread.
+ * Reads a file with direct I/O. The kernel first writes back dirty pages of the range, and caches
+ * nothing. Thread-safe; reads are serialized.
  */
 final class DirectReader implements ByteSource, AutoCloseable {
 
@@ -18,13 +18,13 @@ final class DirectReader implements ByteSource, AutoCloseable {
 
     private final NativeFile file;
     private final int unit;
-    private final Arena arena = Arena.ofShared(); // read by whichever thread has time
+    private final Arena arena = Arena.ofShared(); // used by different threads
     private final MemorySegment buffer;
 
     /**
-     * Opens {@code path} a second time.
+     * Opens a second descriptor for {@code path}.
      *
-     * @throws IOException if its file system knows no direct I/O
+     * @throws IOException if the file system does not support direct I/O
      */
     DirectReader(Path path) throws IOException {
         this.unit = Math.toIntExact(Files.getFileStore(path).getBlockSize());
@@ -35,7 +35,7 @@ final class DirectReader implements ByteSource, AutoCloseable {
     @Override
     public synchronized int read(ByteBuffer target, long at) throws IOException {
         if (!arena.scope().isAlive()) {
-            throw new ClosedChannelException(); // the kernel would write to memory that is free
+            throw new ClosedChannelException(); // the kernel would write to freed memory
         }
         int total = 0;
         while (target.hasRemaining()) {

@@ -3,26 +3,25 @@ package io.ashlar.dataplane.store.file;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says whether a disk is fast enough to be written past the page cache. The writer waits when a few
- * megabytes are under way: a slower disk is better left to the kernel, which writes behind. One
- * thread at a time.
+ * Suspends direct writes on a disk that is too slow for them. The direct writer blocks once a few
+ * megabytes are in flight, so a slow disk does better with the kernel's writeback. Not thread-safe.
  */
 final class DirectWritePolicy {
-    /** How long a write may hold up its writer. */
+    /** The time that each write may block its caller. */
     private static final long WRITE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    /** And so much longer for each byte: new pages of the cache would take about as long. */
+    /** The extra time allowed per byte, about the cost of allocating page cache for it. */
     private static final long BYTE_NANOS = 4;
 
-    /** Writes may fall behind by so much: any disk pauses now and then. */
+    /** The accumulated excess time that is tolerated, because every disk stalls occasionally. */
     private static final long MAX_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** So much goes through the cache before the disk is tried again. */
+    /** The number of bytes written through the page cache before direct writes are tried again. */
     static final long PAUSE_BYTES = 512L << 20;
 
     /**
-     * Each pause is longer than the last, up to this. A trial drops pages from the cache, and
-     * getting them back costs more than either way does by itself.
+     * The limit of the exponential backoff. Each trial evicts pages from the page cache, and
+     * refilling it costs more than staying with either method.
      */
     static final long LONGEST_PAUSE_BYTES = 32L << 30;
 
@@ -32,14 +31,14 @@ final class DirectWritePolicy {
     private long lagNanos;
     private long pauseBytes;
 
-    /** Whether these bytes go past the cache; else they count as written through it. */
+    /** Returns whether to write these bytes directly. If not, they count towards the backoff. */
     boolean admits(int bytes) {
         boolean paused = pauseBytes > 0;
         pauseBytes = Math.max(0, pauseBytes - bytes);
         return !paused;
     }
 
-    /** A write past the cache has held up its writer for so long. */
+    /** Records how long a direct write blocked its caller. */
     void recordWrite(long nanos, int bytes) {
         lagNanos = Math.max(0, lagNanos + nanos - WRITE_NANOS - BYTE_NANOS * bytes);
         nextPauseBytes = Math.max(PAUSE_BYTES, nextPauseBytes - (long) GROWTH * bytes);
@@ -48,7 +47,7 @@ final class DirectWritePolicy {
         }
     }
 
-    /** The next writes go through the cache. */
+    /** Suspends direct writes, and lengthens the next backoff. */
     void pause() {
         lagNanos = 0;
         pauseBytes = nextPauseBytes;

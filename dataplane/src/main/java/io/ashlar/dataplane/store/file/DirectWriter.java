@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to a file with direct I/O where that works and pays, and does not wait for the disk. What
- * fails there is written through the page cache: that tells of a disk that is full or broken. One
- * thread writes, any may wait.
+ * Appends to a file with asynchronous direct I/O. A failed write is retried through the page cache,
+ * which then reports a full or broken disk. One thread writes; any thread may wait for completion.
  *
- * <p>The kernel keeps both ways coherent: it writes the cached pages of the range first, and drops
- * them before and after. Until then the range must not be read, and the file not otherwise written.
+ * <p>The kernel keeps direct and buffered I/O coherent: it writes back the range's cached pages
+ * first, and invalidates them before and after the write. While a write is in flight, its range
+ * must not be read, and the file must not be written in any other way.
  */
 final class DirectWriter implements AutoCloseable {
 
@@ -50,10 +50,12 @@ final class DirectWriter implements AutoCloseable {
     private long waitedNanos;
     private boolean closed;
 
-    /** Of the file: holds every write that is under way, or lost. */
+    /**
+     * A file range that covers all writes in flight. After a lost write it covers the whole file.
+     */
     private volatile Span inFlightRange = Span.NONE;
 
-    /** Owns the queue; {@code cache} writes the same file through the page cache. */
+    /** Takes ownership of the queue. {@code cache} writes the same file through the page cache. */
     DirectWriter(WriteQueue queue, ByteSink cache, LongSupplier clock) {
         this.clock = clock;
         this.queue = queue;
@@ -61,19 +63,24 @@ final class DirectWriter implements AutoCloseable {
     }
 
     /**
-     * Begins to write all that remains in {@code source}; false if that is left to the caller.
+     * Submits the remaining bytes of {@code source}. Returns false if the caller must write them
+     * through the page cache instead.
      *
-     * @param length of the file now
+     * @param length the current length of the file
      */
     boolean write(ByteBuffer source, long at, long length) throws IOException {
-        return write(source, at, length, clock.getAsLong()); // a sync may hold the lock
+        return write(
+                source,
+                at,
+                length,
+                clock.getAsLong()); // time the lock wait too: a sync may hold it
     }
 
     private synchronized boolean write(ByteBuffer source, long at, long length, long start)
             throws IOException {
         int bytes = source.remaining();
         if (at % queue.alignment() != 0) {
-            return false; // the kernel would refuse it, which says nothing of the next write
+            return false; // unaligned; the next write may be aligned, so do not back off
         }
         if (closed || loss != null || !source.isDirect() || !policy.admits(bytes)) {
             return false;
@@ -82,7 +89,8 @@ final class DirectWriter implements AutoCloseable {
             settle();
         }
         Write write = new Write(source, at);
-        // When a write beyond the end fails, ext4 frees all that was set aside there (P8).
+        // Extend the file first. When a write beyond the end fails, ext4 frees all space that was
+        // preallocated there (protocol.md, P8).
         boolean within = at + bytes <= length || queue.extend(at, bytes);
         if (!within || !queue.begin(source, at)) {
             policy.pause();
@@ -90,7 +98,7 @@ final class DirectWriter implements AutoCloseable {
         }
         inFlight.put(at, write);
         source.position(source.limit());
-        collect(/* wait= */ false); // one that the kernel refuses has ended by now
+        collect(/* wait= */ false); // a rejected write has already completed
         policy.recordWrite(clock.getAsLong() - start + waitedNanos, bytes);
         waitedNanos = 0;
         return true;
@@ -111,15 +119,16 @@ final class DirectWriter implements AutoCloseable {
         return new Span(address, address + memory.remaining());
     }
 
-    /** Whether these bytes may not have reached the file; never waits. */
+    /** Returns whether the range overlaps a write that is in flight or lost. Never blocks. */
     boolean isInFlight(long at, long length) {
         return inFlightRange.overlaps(at, length);
     }
 
     /**
-     * Returns when all that was begun is in the file.
+     * Blocks until all submitted writes have completed.
      *
-     * @throws IOException from now on, if one of them could not be written either way
+     * @throws IOException if a write failed both directly and through the page cache; all later
+     *     calls throw too
      */
     void settle() throws IOException {
         if (isInFlight(0, Long.MAX_VALUE)) {
@@ -151,7 +160,7 @@ final class DirectWriter implements AutoCloseable {
             if (!failed.isEmpty()) {
                 retryFailed();
             }
-        } catch (IOException | RuntimeException | Error e) { // the kernel tells of a write once
+        } catch (IOException | RuntimeException | Error e) { // completions are reported once
             loss = e;
             inFlightRange = Span.ALL;
             throw e;
@@ -171,7 +180,7 @@ final class DirectWriter implements AutoCloseable {
 
     private void retryFailed() throws IOException {
         policy.pause();
-        while (!inFlight.isEmpty()) { // they may share a page
+        while (!inFlight.isEmpty()) { // they may share a page with a failed write
             queue.collect(/* wait= */ true, this::ended);
         }
         for (Write write : failed) {
@@ -180,7 +189,7 @@ final class DirectWriter implements AutoCloseable {
         failed.clear();
     }
 
-    /** Waits for the disk, and tells nothing of the outcome: that is for a sync. */
+    /** Waits for the writes in flight. It does not report their errors; only a sync does. */
     @Override
     public synchronized void close() {
         if (!closed) {

@@ -20,14 +20,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A device in a directory, held by a lock on its {@code lock} file as long as it is open. */
+/**
+ * The files of a device in a directory. A lock on the file {@code lock} is held while it is open.
+ */
 public final class DirectoryFiles implements DeviceFiles {
 
     public static final String LOCK = "lock";
 
     /**
-     * What this process holds. Whoever closes any channel to a file gives up all locks that the
-     * process has on it: so the lock file of a device that is open here must not be opened again.
+     * The directories that this process has locked. Closing any descriptor of a file releases all
+     * of the process's POSIX locks on it, so the lock file of an open device must not be opened
+     * again.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -47,9 +50,10 @@ public final class DirectoryFiles implements DeviceFiles {
     }
 
     /**
-     * Takes the device.
+     * Locks the device exclusively, for reading and writing.
      *
-     * @throws StorageException IN_USE if someone else holds it, NOT_FOUND if there is no directory
+     * @throws StorageException IN_USE if it is already locked, NOT_FOUND if the directory is
+     *     missing
      */
     public static DirectoryFiles hold(Path directory) throws IOException {
         requireDirectory(directory);
@@ -57,11 +61,9 @@ public final class DirectoryFiles implements DeviceFiles {
     }
 
     /**
-     * Takes the device for reading only: of its files none is made or changed, and others may look
-     * at it too.
+     * Opens the device read-only, under a shared lock. No file is created or changed.
      *
-     * @throws StorageException IN_USE if someone has it open for writing, NOT_FOUND if there is no
-     *     device
+     * @throws StorageException IN_USE if it is open for writing, NOT_FOUND if there is no device
      */
     public static DirectoryFiles look(Path directory) throws IOException {
         requireDirectory(directory);
@@ -108,7 +110,7 @@ public final class DirectoryFiles implements DeviceFiles {
 
     private static boolean lockedNow(FileChannel lock, boolean shared) throws IOException {
         try {
-            // The lock lives as long as its channel; the object itself is not needed.
+            // The lock lasts until its channel is closed, so the FileLock need not be kept.
             return lock.tryLock(0, Long.MAX_VALUE, shared) != null;
         } catch (OverlappingFileLockException e) {
             return false; // the same directory, mounted twice
@@ -161,7 +163,7 @@ public final class DirectoryFiles implements DeviceFiles {
         return directory.toString();
     }
 
-    /** All that was opened too: after an open that failed half way, nobody else can. */
+    /** Also closes every opened file, because the caller cannot after a partly failed open. */
     @Override
     public void close() throws IOException {
         for (DeviceFile file : opened) {
@@ -173,12 +175,12 @@ public final class DirectoryFiles implements DeviceFiles {
         }
     }
 
-    /** Links the system calls ahead of their first use. */
+    /** Links the native functions ahead of their first use. */
     public static void link() {
         try {
             int _ = NativeFile.PAGE;
         } catch (LinkageError e) {
-            // who needs them does without, and says so
+            // Callers that need the functions fall back, and log that.
         }
     }
 }

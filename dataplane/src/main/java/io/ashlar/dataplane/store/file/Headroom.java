@@ -12,18 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Space that a device keeps in an unwritten file on btrfs. There every overwrite needs new space,
- * so preallocating the device's own files does not protect them from a full file system. A write
- * that fails gets a piece of this file's space and is retried (P8). Any thread.
+ * Reserves space on btrfs in a file that is allocated but never written. On btrfs every overwrite
+ * needs new space, so preallocating the device's own files does not protect them from a full file
+ * system. When a write fails, a piece of this file is freed and the write is retried (protocol.md,
+ * P8). Thread-safe.
  */
 final class Headroom {
 
     private static final String NAME = "headroom";
 
-    /** Btrfs frees an extent only as a whole, so each piece is allocated by itself. */
+    /** Btrfs frees only entire extents, so each piece is allocated separately. */
     private static final long PIECE_BYTES = 8 << 20;
 
-    /** Must be free beyond what is missing, or refilling would take back what was just released. */
+    /** The extra free space needed for a refill, so that it does not take back a released piece. */
     private static final long SLACK_BYTES = 4 * PIECE_BYTES;
 
     private static final long BTRFS = 0x9123683EL;
@@ -45,7 +46,7 @@ final class Headroom {
         return complete || refill(Math.ceilDiv(bytes, PIECE_BYTES) * PIECE_BYTES);
     }
 
-    /** Whether some of it is missing, and the device must take no more space than it has to. */
+    /** Returns whether headroom is missing. The device must then allocate as little as possible. */
     boolean isDepleted() {
         return depleted;
     }
@@ -103,10 +104,10 @@ final class Headroom {
             long size = channel.size();
             markDepleted();
             channel.truncate(Math.max(0, size - PIECE_BYTES));
-            channel.force(true); // the space is free once the transaction is committed
+            channel.force(true); // btrfs frees the space when the transaction commits
             return size > 0;
         } catch (IOException e) {
-            return false; // there is no such file, or the disk is broken: the write's error counts
+            return false; // no such file, or a broken disk: report the write's own error
         }
     }
 }

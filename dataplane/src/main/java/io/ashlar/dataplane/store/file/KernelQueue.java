@@ -14,13 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Direct writes by Linux' native asynchronous I/O. Unlike io_uring it is allowed in containers, and
- * a process that is killed cancels nothing: it ends when its writes have.
+ * Submits direct writes with Linux native AIO. Unlike io_uring, AIO is allowed in containers.
+ * Killing the process does not cancel its writes: the kernel completes them before the process
+ * exits.
  */
 final class KernelQueue implements WriteQueue {
     private static final Logger LOG = LoggerFactory.getLogger(KernelQueue.class);
 
-    /** The C library has no functions for these. */
+    /** System calls that the C library does not wrap. */
     private enum Call {
         SETUP(206, 0),
         DESTROY(207, 1),
@@ -48,15 +49,15 @@ final class KernelQueue implements WriteQueue {
     private static final int OFFSET = 40;
     private static final short PWRITE = 1;
 
-    // struct io_event, which begins with the tag too
+    // struct io_event, which also starts with the tag
     private static final int EVENT_BYTES = 32;
     private static final int RESULT = 16;
 
     private static final int INTERRUPTED = 4;
 
     /**
-     * Ext4, XFS and btrfs: they keep the page cache free of what such a write replaces. On FUSE a
-     * neighbour's read may leave the old bytes there.
+     * The magic numbers of ext4, XFS and btrfs, which keep the page cache coherent with direct
+     * writes. On FUSE, a read of an adjacent range can leave stale data in the cache.
      */
     private static final Set<Long> COHERENT = Set.of(0xEF53L, 0x58465342L, 0x9123683EL);
 
@@ -68,15 +69,18 @@ final class KernelQueue implements WriteQueue {
     private final MemorySegment events = allocate(DEPTH * EVENT_BYTES);
     private final MemorySegment noTime = allocate(2 * Long.BYTES);
 
-    /** 0 until the first write: a process that has one takes some milliseconds longer to end. */
+    /**
+     * The AIO context. It is created at the first write, because it delays process exit by a few
+     * milliseconds.
+     */
     private long context;
 
     private boolean refused;
 
     /**
-     * Opens {@code path} once more.
+     * Opens a second descriptor for {@code path}.
      *
-     * @throws IOException if its file system is not known to be fit for it
+     * @throws IOException if the architecture or file system is not supported
      */
     KernelQueue(Path path) throws IOException {
         if (!NativeFile.ARM && !NativeFile.X86) {

@@ -10,8 +10,9 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 
 /**
- * A file used as {@code FileChannel} cannot: with direct I/O, or only as far as the page cache has
- * it. Linux on 64 bits. Any thread, but none while it is closed. Callers keep their memory alive.
+ * A file descriptor for operations that {@code FileChannel} lacks: direct I/O, preallocation and
+ * non-blocking reads. Requires 64-bit Linux. Thread-safe, except that no call may overlap {@link
+ * #close}. Callers must keep the memory that they pass alive.
  */
 final class NativeFile implements AutoCloseable {
 
@@ -27,8 +28,8 @@ final class NativeFile implements AutoCloseable {
     private static final int OVER_QUOTA = 122;
     private static final int TOO_LARGE = 27;
 
-    /** For the state of an open file, of which only the number of blocks is wanted. */
-    private static final int AT_EMPTY_PATH = 0x1000; // AT_EMPTY_PATH
+    /** Makes {@code statx} describe an open descriptor. */
+    private static final int AT_EMPTY_PATH = 0x1000;
 
     private static final int BLOCKS = 0x400; // STATX_BLOCKS
     private static final int STATE_BYTES = 256;
@@ -40,10 +41,10 @@ final class NativeFile implements AutoCloseable {
     private static final int LARGE_SECTOR = 4096;
 
     private static final int NO_WAIT = 8; // RWF_NOWAIT
-    private static final int SHARED = 1; // MAP_SHARED, with PROT_NONE: nobody can touch it
+    private static final int SHARED = 1; // MAP_SHARED; mapped with PROT_NONE
     private static final long NOT_MAPPED = -1;
 
-    /** What the kernel caches as one. */
+    /** The kernel's page size. */
     static final int PAGE = (int) SystemCall.GETPAGESIZE.call(0, 0);
 
     private final Path path;
@@ -57,13 +58,13 @@ final class NativeFile implements AutoCloseable {
     /**
      * Opens a file for direct reads.
      *
-     * @throws IOException if it cannot be opened, or its file system knows no direct I/O
+     * @throws IOException if it cannot be opened, or its file system does not support direct I/O
      */
     static NativeFile openDirect(Path path) throws IOException {
         return open(path, DIRECT);
     }
 
-    /** The same for writes. */
+    /** Opens a file for direct writes. */
     static NativeFile openToWriteDirect(Path path) throws IOException {
         return open(path, READ_WRITE | DIRECT);
     }
@@ -97,7 +98,7 @@ final class NativeFile implements AutoCloseable {
         }
     }
 
-    /** Reads once; returns how many bytes, 0 at the end of the file. */
+    /** Calls {@code pread} once. Returns the number of bytes read, or 0 at the end of the file. */
     int read(MemorySegment target, long at) throws IOException {
         long n = SystemCall.PREAD.call(descriptor, target.address(), target.byteSize(), at);
         if (n < 0) {
@@ -111,8 +112,8 @@ final class NativeFile implements AutoCloseable {
     }
 
     /**
-     * Has the file system set space aside; false if it has none left. Whatever else keeps it from
-     * doing so, as a kind of file system that cannot, is for the write to find out.
+     * Preallocates a range, and returns false if there is no space. Other errors, such as an
+     * unsupported file system, are ignored; a later write reports them if they matter.
      */
     boolean reserve(long at, long length) {
         int failed = (int) SystemCall.FALLOCATE.call(descriptor, KEEP_SIZE, at, length);
@@ -120,12 +121,12 @@ final class NativeFile implements AutoCloseable {
         return error != NO_SPACE && error != OVER_QUOTA && error != TOO_LARGE;
     }
 
-    /** Makes the file long enough for these bytes, with zeros; false if it cannot. */
+    /** Allocates a range and extends the file to cover it. Returns false on any error. */
     boolean extend(long at, long length) {
         return (int) SystemCall.FALLOCATE.call(descriptor, 0, at, length) == 0;
     }
 
-    /** How many bytes the file system has given it. */
+    /** Returns the number of bytes allocated to the file. */
     long reserved() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
@@ -140,7 +141,10 @@ final class NativeFile implements AutoCloseable {
         }
     }
 
-    /** What offsets of direct I/O must be multiples of. Linux tells since 6.1, and not of btrfs. */
+    /**
+     * Returns the offset alignment that direct I/O requires. Assumes 4096 if the kernel does not
+     * report it, which is the case before Linux 6.1 and on btrfs.
+     */
     int directAlignment() {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
@@ -158,7 +162,7 @@ final class NativeFile implements AutoCloseable {
         }
     }
 
-    /** The magic number of its file system's kind. */
+    /** Returns the magic number of the file system type. */
     long fileSystem() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment found = arena.allocate(STATE_BYTES, Long.BYTES);
@@ -169,7 +173,7 @@ final class NativeFile implements AutoCloseable {
         }
     }
 
-    /** What tells the kernel where bytes go. */
+    /** Allocates a {@code struct iovec} that points to {@code bytes}. */
     static MemorySegment vector(Arena arena, MemorySegment bytes) {
         MemorySegment vector = arena.allocate(2 * Long.BYTES, Long.BYTES);
         vector.set(JAVA_LONG, 0, bytes.address());
@@ -178,15 +182,15 @@ final class NativeFile implements AutoCloseable {
     }
 
     /**
-     * Reads into the memory of a vector what the page cache has, and has the rest fetched; returns
-     * how many bytes it read from the start, negative if none.
+     * Reads the cached prefix of a range without blocking, and starts readahead for the rest.
+     * Returns the number of bytes read, or a negative number if none were cached.
      */
     int readNow(MemorySegment vector, int length, long at) {
         vector.set(JAVA_LONG, Long.BYTES, length);
         return (int) SystemCall.PREADV2.call(descriptor, vector.address(), 1, at, NO_WAIT, 0);
     }
 
-    /** Addresses for the file's first bytes, there or not, that cannot be read or written. */
+    /** Maps the start of the file without access rights, for use with {@link #resident}. */
     MemorySegment map(long length) throws IOException {
         long map = SystemCall.MMAP.call(0, length, 0, SHARED, descriptor, 0);
         if (map == NOT_MAPPED) {
@@ -195,7 +199,7 @@ final class NativeFile implements AutoCloseable {
         return MemorySegment.ofAddress(map);
     }
 
-    /** Whether the page cache has all of these bytes; {@code pages} is memory for one a page. */
+    /** Returns whether the entire range is cached. {@code pages} needs one byte per page. */
     static boolean resident(MemorySegment map, long at, int length, MemorySegment pages) {
         long from = at & -PAGE;
         int count = (int) ((at + length - from + PAGE - 1) / PAGE);
@@ -211,12 +215,12 @@ final class NativeFile implements AutoCloseable {
         return true;
     }
 
-    /** Gives addresses back that {@link #map} gave. */
+    /** Releases a mapping that {@link #map} returned. */
     static void unmap(MemorySegment map, long length) {
         long _ = SystemCall.MUNMAP.call(map.address(), length);
     }
 
-    /** Of this thread's last call. */
+    /** Creates an exception with the errno of this thread's last call. */
     static IOException failed(String what, Path path) {
         int error = SystemCall.errno();
         return new IOException(what + " " + path + ": error " + error);

@@ -13,9 +13,9 @@ import java.lang.invoke.MethodHandle;
 import java.util.Locale;
 
 /**
- * The C library's functions that devices need. On x86-64 and AArch64 each takes up to six integers
- * or addresses in the same registers, and ignores the rest. So one handle calls them all: linking
- * one for each signature took a tenth of a server's start. Any thread.
+ * The C library functions that devices use. On x86-64 and AArch64, each takes up to six integer or
+ * pointer arguments in the same registers and ignores the rest, so one method handle can call them
+ * all. Linking a handle per signature took a tenth of a server's start-up time. Thread-safe.
  */
 enum SystemCall {
     OPEN,
@@ -43,7 +43,7 @@ enum SystemCall {
                     .findOrThrow(name().toLowerCase(Locale.ROOT))
                     .address();
 
-    @SuppressWarnings("restricted") // the functions above, as said there
+    @SuppressWarnings("restricted") // see the class comment
     private static MethodHandle link() {
         return Linker.nativeLinker()
                 .downcallHandle(
@@ -54,8 +54,8 @@ enum SystemCall {
     }
 
     /**
-     * Calls it; the caller keeps alive what the addresses point to. Where the function returns an
-     * {@code int}, only the low half of the result means anything.
+     * Calls the function. The caller must keep all referenced memory alive. If the function returns
+     * an {@code int}, only the low 32 bits of the result are valid.
      */
     long call(long a, long b, long c, long d, long e, long f) {
         MemorySegment function = MemorySegment.ofAddress(address);
@@ -68,17 +68,17 @@ enum SystemCall {
         }
     }
 
-    /** The same for one of up to four arguments. */
+    /** Calls a function with up to four arguments. */
     long call(long a, long b, long c, long d) {
         return call(a, b, c, d, 0, 0);
     }
 
-    /** The same for one of up to two. */
+    /** Calls a function with up to two arguments. */
     long call(long a, long b) {
         return call(a, b, 0, 0);
     }
 
-    /** Why this thread's last call failed. */
+    /** Returns the errno of this thread's last call. */
     static int errno() {
         return LAST.get().get(JAVA_INT, ERRNO);
     }

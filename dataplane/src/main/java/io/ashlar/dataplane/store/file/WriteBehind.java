@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Takes writes, and may return while the disk still works on them. They go on when the process is
- * killed. Reads of the file see them, and its next sync covers them or fails.
+ * An asynchronous writer. A write may still be in flight when the call returns, and it completes
+ * even if the process is killed. Reads of the file see it, and the next sync covers it or fails.
  *
- * <p>The memory of a write must stay as it is until it is {@linkplain #reclaim reclaimed}.
+ * <p>The buffer of a write must not change until it has been {@linkplain #reclaim reclaimed}.
  */
 public interface WriteBehind {
 
-    /** One that queues nothing. */
+    /** Returns a synchronous writer that always uses the page cache. */
     static WriteBehind through(ByteSink cache) {
         return (source, at) -> {
             cache.write(source, at);
@@ -20,9 +20,10 @@ public interface WriteBehind {
     }
 
     /**
-     * Writes all that remains in {@code source}; the file grows if it must.
+     * Writes the remaining bytes of {@code source}, extending the file if necessary.
      *
-     * @return whether it was queued; if not, it is in the page cache, and none is under way
+     * @return true if the write was queued; false if it is in the page cache and no write is in
+     *     flight
      */
     boolean write(ByteBuffer source, long at) throws IOException;
 
@@ -37,16 +38,16 @@ public interface WriteBehind {
     }
 
     /**
-     * Returns once no write needs what remains in {@code memory}.
+     * Blocks until no write in flight uses the remaining bytes of {@code memory}.
      *
-     * @throws IOException if any write is lost
+     * @throws IOException if any write was lost
      */
     default void reclaim(ByteBuffer memory) throws IOException {}
 
     /**
-     * Returns when none is under way.
+     * Blocks until no write is in flight.
      *
-     * @throws IOException if any write is lost
+     * @throws IOException if any write was lost
      */
     default void settle() throws IOException {}
 }

@@ -3,37 +3,41 @@ package io.ashlar.dataplane.store.file;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes of one file that the kernel carries out by itself, in any order. One thread at a time. */
+/**
+ * A kernel queue of asynchronous writes to one file, which complete in any order. Not thread-safe.
+ */
 interface WriteQueue extends AutoCloseable {
 
-    /** So many may be under way. */
+    /** The maximum number of writes in flight. */
     int DEPTH = 64;
 
-    /** Hears of the writes that have ended. */
+    /** Receives completions. */
     interface Listener {
         /**
-         * The write to this place is over.
+         * Called when the write at offset {@code at} has completed.
          *
-         * @param written how many of its bytes, from the first on; negative if it failed
+         * @param written the number of bytes written, or a negative number on failure
          */
         void ended(long at, long written);
     }
 
-    /** Of the places where a write can begin, in bytes. */
+    /** Returns the required alignment of write offsets, in bytes. */
     default int alignment() {
         return 1;
     }
 
-    /** Begins to write what remains in {@code source}, which is direct; false if it cannot. */
+    /** Submits the remaining bytes of a direct buffer. Returns false if submission fails. */
     boolean begin(ByteBuffer source, long at);
 
-    /** Makes the file long enough for these bytes, with zeros; false if it cannot. */
+    /** Allocates a range and extends the file to cover it. Returns false on any error. */
     boolean extend(long at, long length);
 
-    /** Tells of those that have ended; with {@code wait} after one has, or a signal came. */
+    /**
+     * Reports completed writes. With {@code wait}, blocks until one completes or a signal arrives.
+     */
     void collect(boolean wait, Listener listener) throws IOException;
 
-    /** Returns when all have ended. */
+    /** Waits for all writes in flight, then closes the queue. */
     @Override
     void close();
 }

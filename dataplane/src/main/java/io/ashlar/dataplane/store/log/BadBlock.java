@@ -3,10 +3,10 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.id.MirrorId;
 
 /**
- * A block whose bytes do not match their checksum.
+ * A block that does not match its checksum.
  *
- * @param mirror of which mirror
- * @param block its number in the extent
- * @param seq of the change that it should hold
+ * @param mirror the mirror that holds the block
+ * @param block the block number in the extent
+ * @param seq the seq of the change that the block should hold
  */
 public record BadBlock(MirrorId mirror, long block, long seq) {}

@@ -5,16 +5,18 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.StoreRequest;
 
 /**
- * What was submitted for a device's next turn, as far as it tells how long that will take.
+ * A summary of the requests queued for a device's next turn, used to predict whether the turn is
+ * short.
  *
- * @param writes of clients
- * @param blocks that they write
- * @param others whether there is anything but such writes and syncs
+ * @param writes the number of client writes
+ * @param blocks the number of blocks that they write
+ * @param syncs whether there is a sync
+ * @param others whether there is any other request
  */
 record BatchLoad(int writes, long blocks, boolean syncs, boolean others) {
     static final BatchLoad NONE = new BatchLoad(0, 0, false, false);
 
-    /** More are better written beside the thread that receives the next ones. */
+    /** Larger batches go to the device thread, so that the event loop can keep receiving. */
     private static final int MAX_WRITES = 16;
 
     private static final int MAX_BLOCKS = 256;

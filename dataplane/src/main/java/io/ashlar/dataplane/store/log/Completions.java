@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands answers to the threads that wait for them: those that were gathered in one task for each. A
- * thread that is woken by the first of many would send a packet for each, and take the core from
- * the device meanwhile.
+ * Batches replies, and delivers each batch to its executor as one task. An event loop that was
+ * woken for each reply would send one packet per reply, and would compete with the device thread
+ * for the CPU.
  */
 final class Completions {
 
@@ -21,7 +21,7 @@ final class Completions {
     private final Map<Executor, List<Runnable>> gathered = new LinkedHashMap<>();
     private volatile @Nullable Thread gatherer;
 
-    /** Has {@code at} run an answer; from any thread. */
+    /** Runs a reply on {@code at}, or batches it if this thread is gathering. Thread-safe. */
     void add(Executor at, Runnable answer) {
         if (Thread.currentThread().equals(gatherer)) {
             gathered.computeIfAbsent(at, _ -> new ArrayList<>()).add(answer);
@@ -30,12 +30,14 @@ final class Completions {
         }
     }
 
-    /** This thread's answers wait until it calls {@link #deliver}; one thread at a time. */
+    /**
+     * Batches this thread's replies until {@link #deliver}. Only one thread may gather at a time.
+     */
     void gather() {
         gatherer = Thread.currentThread();
     }
 
-    /** Hands them over in their order, and gathers no more. */
+    /** Delivers the batched replies in order, and stops gathering. */
     void deliver() {
         gatherer = null;
         gathered.forEach(
@@ -43,7 +45,7 @@ final class Completions {
         gathered.clear();
     }
 
-    /** One receiver's fault must not cost the others their answers. */
+    /** Isolates failures, so that one receiver cannot prevent the replies to others. */
     private static void run(Runnable answer) {
         try {
             answer.run();

@@ -53,16 +53,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A device without threads. {@link #submit} takes requests in order, {@link #flush} writes what
- * they appended and answers; one thread at a time runs them, and the ends of its errands. Once a
- * write or sync fails the device has failed: whatever waits and every later request is answered so.
+ * The logic of a device, without threads. {@link #submit} processes requests in order, and {@link
+ * #flush} writes their records and replies. All calls, including I/O task completions, must come
+ * from one thread at a time.
+ *
+ * <p>After a write or sync fails, the device stays failed. All waiting and later requests get that
+ * error.
  */
 final class DeviceCore {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceCore.class);
     private static final StoreAnswer DONE = new StoreAnswer.Done();
 
-    /** Whoever asked may ask again. */
+    /** The reply to a read that ran out of memory. The caller may retry. */
     private static final StoreAnswer.Failed NO_MEMORY =
             new StoreAnswer.Failed(
                     ErrorCode.INVALID, "not enough memory for the result; try again");
@@ -127,7 +130,7 @@ final class DeviceCore {
         device.mirrors.values().forEach(device.pendingByMirror::added);
     }
 
-    /** Reads that need not pass by here. */
+    /** Creates the read path that bypasses this class. */
     FastPathReads fastPathReads(DiskReads disk, FastPathReads.Fallback fallback) {
         return new FastPathReads(device, tail, () -> failure.isPresent(), disk, fallback);
     }
@@ -140,12 +143,12 @@ final class DeviceCore {
         return recovered;
     }
 
-    /** Its mirrors as they are now. */
+    /** Returns the current state of all mirrors. */
     List<StoredMirror> mirrors() {
         return device.mirrors.values().stream().map(MirrorState::stored).toList();
     }
 
-    /** What is on the device and what it has done. */
+    /** Returns the device's usage and counters. */
     DeviceUse use() {
         return new DeviceUse(
                 device.superblock.capacity(),
@@ -156,32 +159,32 @@ final class DeviceCore {
                 durability.syncs());
     }
 
-    /** Bytes of the log that were queued for direct I/O; from any thread. */
+    /** Returns the log bytes submitted with direct I/O. Thread-safe. */
     long directBytes() {
         return tail.directBytes();
     }
 
-    /** Bytes that went to the log since the device was opened; from any thread. */
+    /** Returns the bytes written to the log since the device was opened. Thread-safe. */
     long logBytes() {
         return logBytes.get();
     }
 
-    /** As of the last flush (see {@code DeviceStore}); from any thread. */
+    /** Returns the free space as of the last flush (see {@code DeviceStore}). Thread-safe. */
     long availableBytes() {
         return availableBytes;
     }
 
-    /** Why the device failed, if it did; from any thread. */
+    /** Returns the error if the device has failed. Thread-safe. */
     Optional<StoreAnswer.Failed> failure() {
         return failure;
     }
 
-    /** See {@code DeviceStore}; from any thread. */
+    /** See {@code DeviceStore.expectReads}. Thread-safe. */
     void expectReads(MirrorId mirror, boolean expected) {
         tail.bypass().expectReads(mirror, expected);
     }
 
-    /** A second has passed. */
+    /** Called once a second. Detects lost direct writes, and advances log shrinking. */
     void tick() {
         try {
             if (failure.isEmpty()) {
@@ -193,7 +196,10 @@ final class DeviceCore {
         }
     }
 
-    /** Takes a request. What it appends is visible to the next one, and written by the flush. */
+    /**
+     * Processes a request. Its record is visible to the next request, and is written by {@link
+     * #flush}.
+     */
     void submit(MirrorId id, StoreRequest request, Consumer<StoreAnswer> reply) {
         if (!(request instanceof StoreRequest.Verify)) {
             housekeeping.compaction().pause();
@@ -201,7 +207,7 @@ final class DeviceCore {
         if (parked.isEmpty() || failure.isPresent()) {
             dispatch(new Parked(id, request, reply));
         } else {
-            parked.add(new Parked(id, request, reply)); // all in order behind the one that waits
+            parked.add(new Parked(id, request, reply)); // preserve the submission order
         }
     }
 
@@ -240,7 +246,7 @@ final class DeviceCore {
         };
     }
 
-    /** Takes up what waited for the cleaner, until one has to wait again. */
+    /** Retries the parked requests in order, until one must wait again. */
     private void unpark() {
         List<Parked> waiting = List.copyOf(parked);
         parked.clear();
@@ -382,18 +388,20 @@ final class DeviceCore {
             present.relabel(label);
             durability.tableChanged();
         }
-        durability.await(reply); // also if it was made a moment ago
+        durability.await(reply); // its creation may not be durable yet
     }
 
     private boolean present(MirrorState mirror) {
         return mirror.equals(device.mirrors.get(mirror.row.id()));
     }
 
-    /** Gone at once and durably; its space comes back little by little. */
+    /**
+     * Removes the mirror at once, and replies when that is durable. Its space is reclaimed later.
+     */
     private void drop(MirrorState mirror, Consumer<StoreAnswer> reply) throws IOException {
         device.mirrors.remove(mirror.row.id());
         device.pendingByMirror.removed(mirror.row.id());
-        expectReads(mirror.row.id(), true); // as of any mirror that is not known
+        expectReads(mirror.row.id(), true); // reset the hint to its default
         mirror.tail.restart(1);
         durability.tableChanged();
         durability.await(reply);
@@ -425,7 +433,7 @@ final class DeviceCore {
             return;
         }
         if (AppendRules.superseded(mirror, record)) {
-            appended.add(reply); // not ahead of what it was submitted behind
+            appended.add(reply); // reply in order with earlier appends
             return;
         }
         long reservedPages =
@@ -461,8 +469,8 @@ final class DeviceCore {
         reservation.extendUnlessScarce();
         long bytes = padded(pendingRecord);
         boolean admitted = space.admits(pendingRecord.record().type(), liveBytesAdded);
-        // What dropped mirrors and snapshots held is given up little by little: till then it
-        // counts.
+        // The space of dropped mirrors and deleted snapshots counts as used until it is reclaimed,
+        // so wait for that before reporting a full device.
         boolean reclaiming =
                 housekeeping.reclaiming() && pendingRecord.record().type() == RecordType.WRITE;
         boolean mustWait = admitted ? device.cache.full() : reclaiming;
@@ -508,7 +516,7 @@ final class DeviceCore {
         return false;
     }
 
-    /** A block that is stale may lack versions, whatever it says now. */
+    /** Also refuses stale blocks: they may lack old versions even if their current one is valid. */
     private boolean hasSnapshot(
             MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply) {
         if (present(mirror)
@@ -532,7 +540,7 @@ final class DeviceCore {
         reply.accept(new StoreAnswer.Failed(code, message));
     }
 
-    /** Writes what was appended, and answers it. */
+    /** Writes the appended records, and replies to their requests. */
     void flush() {
         try {
             if (failure.isEmpty()) {
@@ -545,12 +553,18 @@ final class DeviceCore {
         }
     }
 
-    /** Whether somebody waits for a sync that {@link #runBackgroundStep} will begin at once. */
+    /**
+     * Returns whether a request waits for a sync that {@link #runBackgroundStep} will start at
+     * once.
+     */
     boolean awaitsSync() {
         return durability.awaited() && !busy();
     }
 
-    /** After {@link #flush}: does a step of all long work, and begins a sync if one is due. */
+    /**
+     * Does one step of all background work, and starts a sync if one is due. Follows {@link
+     * #flush}.
+     */
     void runBackgroundStep() {
         if (failure.isPresent()) {
             return;
@@ -558,7 +572,7 @@ final class DeviceCore {
         try {
             work.step();
             long written = tail.takeWritten();
-            // What waits for the memory of maps needs a checkpoint, and no space.
+            // Requests that wait for map memory need a checkpoint, not garbage collection.
             boolean forSpace = !device.cache.full() && !durability.expectsSnapshots();
             housekeeping.step(written, !parked.isEmpty() && forSpace);
             unpark();
@@ -575,43 +589,39 @@ final class DeviceCore {
 
     private void answerAppended() throws IOException {
         tail.flush();
-        availableBytes =
-                space.availableBytes(); // who hears of the append is to see what is left behind it
+        availableBytes = space.availableBytes(); // update before the replies
         appended.forEach(reply -> reply.accept(DONE));
         appended.clear();
     }
 
-    /**
-     * Whether another {@link #runBackgroundStep} would find something to do without any new
-     * request.
-     */
+    /** Returns whether {@link #runBackgroundStep} has work even without a new request. */
     boolean busy() {
         return failure.isEmpty()
                 && (housekeeping.busy() || work.busy() || (!parked.isEmpty() && !awaitsIoTask()));
     }
 
-    /** Whether the next {@link #runBackgroundStep} has no long work, and nothing to clean. */
+    /** Returns whether there is no background work, parked request or need for cleaning. */
     boolean isIdle() {
         return !busy() && parked.isEmpty() && !space.isShort();
     }
 
-    /** Whether requests wait for something that is written meanwhile. */
+    /** Returns whether parked requests wait for a running sync or checkpoint. */
     private boolean awaitsIoTask() {
         return durability.expectsSnapshots() ? durability.running() : checkpoint.running();
     }
 
-    /** Whether requests wait for the cleaner. */
+    /** Returns whether requests are waiting for space, map memory or a table update. */
     boolean parked() {
         return !parked.isEmpty();
     }
 
-    /** An errand was run. */
+    /** Completes an I/O task that ran without an error. */
     void end(IoTask task) {
         failure.ifPresentOrElse(task::failed, task::done);
         recordFailure();
     }
 
-    /** An errand was tried. */
+    /** Completes an I/O task that threw. This fails the device, unless a read ran out of memory. */
     void endWithError(IoTask task, Throwable cause) {
         if (cause instanceof OutOfMemoryError && task.isReadOnly() && failure.isEmpty()) {
             LOG.error(
@@ -626,7 +636,7 @@ final class DeviceCore {
         recordFailure();
     }
 
-    /** The device failed: answers all that waits. */
+    /** Marks the device as failed, and fails all waiting requests. */
     void fail(Throwable cause) {
         if (failure.isPresent()) {
             return;
@@ -646,7 +656,9 @@ final class DeviceCore {
         recordFailure();
     }
 
-    /** Tries to tell the next start that what was not synced may be gone. */
+    /**
+     * Tries to record the failure in the table, so the next start knows that writes may be lost.
+     */
     private void recordFailure() {
         if (failure.isPresent() && !failureRecorded && !durability.running()) {
             failureRecorded = true;
@@ -662,7 +674,10 @@ final class DeviceCore {
         }
     }
 
-    /** Writes what is left, notes a clean stop if nothing failed, and lets go. No errand runs. */
+    /**
+     * Flushes, records a clean shutdown unless the device failed, and closes. No I/O task may be
+     * running.
+     */
     void close() throws IOException {
         try (device) {
             if (failure.isEmpty()) {

@@ -9,15 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a device takes from outside: inputs, so that a test repeats exactly.
+ * A device's inputs from its environment. Tests supply fixed values to make runs repeatable.
  *
- * @param cacheIdentity of what is written and not synced
- * @param salts random numbers
+ * @param cacheIdentity the identity of the current page cache
+ * @param salts the source of random segment salts
  */
 record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceEnvironment.class);
 
-    /** Those of a directory on this machine. */
+    /** Returns the real environment of the device in a directory. */
     static DeviceEnvironment of(Path directory) throws IOException {
         SecureRandom random = new SecureRandom();
         PageCacheIdentity cacheIdentity = PageCacheIdentity.of(directory);

@@ -25,30 +25,30 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes an empty device. */
+/** Formats a directory as an empty device, and identifies existing devices. */
 public final class DeviceFormat {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeviceFormat.class);
 
-    /** Length of a segment unless a test wants another. */
+    /** The segment size of large devices. */
     static final int SEGMENT_BYTES = 64 << 20;
 
-    /** What every disk writes as one. */
+    /** The sector size that every disk writes atomically. */
     static final int UNIT = 512;
 
     /**
-     * With fewer a nearly full device has no room to empty several segments for one checkpoint, and
-     * the maps that it stores cost what they gain.
+     * The target number of segments. With fewer, a nearly full device cannot clean several segments
+     * per checkpoint, and storing the maps costs as much space as cleaning gains.
      */
     private static final int WANTED_SEGMENTS = 256;
 
-    /** Not smaller for that. */
+    /** Segments are not made smaller than this to reach {@link #WANTED_SEGMENTS}. */
     private static final int SMALL_SEGMENT = 8 << 20;
 
-    /** The longest change, 1 MiB and its header, has to fit. */
+    /** A segment must hold the longest change: 1 MiB and its header. */
     private static final int SMALLEST_SEGMENT = 2 << 20;
 
-    /** Below this a log can be written but not cleaned. */
+    /** With fewer segments, a log can be written but not cleaned. */
     static final int MIN_SEGMENTS = 8;
 
     private static final Set<String> FILES =
@@ -65,15 +65,15 @@ public final class DeviceFormat {
                     DeviceFormat.REPLACES,
                     "lost+found");
 
-    /** Beside whatever is there: an operator wants it in place of a device that is missing. */
+    /** A marker file. The operator wants this directory used in place of a missing device. */
     private static final String REPLACES = "replaces-missing-device";
 
     private DeviceFormat() {}
 
     /**
-     * Which device is in a directory; changes nothing.
+     * Returns the id of the device in a directory, if there is one. Changes nothing.
      *
-     * @throws StorageException IN_USE if it is open, IO if the disk fails
+     * @throws StorageException IN_USE if the device is open, IO if the disk fails
      */
     public static Optional<DeviceId> identity(Path directory) {
         try (DirectoryFiles files = DirectoryFiles.look(directory)) {
@@ -92,8 +92,8 @@ public final class DeviceFormat {
     }
 
     /**
-     * Gives up a device that a server misses there: the server uses what the directory holds, and
-     * formats it if that is nothing.
+     * Marks a directory as the replacement for the device that a server expects there. The server
+     * will use the directory's content, or format it if it is empty.
      */
     public static void replace(Path directory) {
         try {
@@ -107,12 +107,12 @@ public final class DeviceFormat {
         }
     }
 
-    /** Whether what the directory holds is wanted in place of a missing device. */
+    /** Returns whether the directory is marked as the replacement for a missing device. */
     public static boolean replaces(Path directory) {
         return Files.exists(directory.resolve(REPLACES));
     }
 
-    /** The server has taken note. */
+    /** Removes the replacement marker, after the server has acted on it. */
     public static void replaced(Path directory) {
         try {
             Files.deleteIfExists(directory.resolve(REPLACES));
@@ -125,10 +125,10 @@ public final class DeviceFormat {
     }
 
     /**
-     * Whether {@code directory} is free to become a device: it is empty, or holds only what {@link
-     * #format} leaves behind when it is refused or its process ends.
+     * Returns whether {@code directory} can be formatted. It must be empty, or hold only the files
+     * of a failed or interrupted {@link #format}.
      *
-     * @throws StorageException IN_USE if it is a device that is open, IO if the disk fails
+     * @throws StorageException IN_USE if it is an open device, IO if the disk fails
      */
     public static boolean isVacant(Path directory) {
         try {
@@ -148,7 +148,7 @@ public final class DeviceFormat {
         }
     }
 
-    /** Without a log and a whole superblock nothing was ever on it. */
+    /** A device with an empty log and no intact superblock has never held data. */
     static boolean isVacant(DeviceFiles files) throws IOException {
         Optional<DeviceFile> log = files.open(LogFile.NAME);
         if (log.isPresent() && log.get().size() > 0) {
@@ -163,12 +163,13 @@ public final class DeviceFormat {
     }
 
     /**
-     * Makes {@code directory}, which must exist, a device of {@code cluster}. Segments are 64 MiB,
-     * smaller where {@code capacity} is below 16 GiB.
+     * Formats an existing directory as a device of {@code cluster}. Segments are 64 MiB, or smaller
+     * if {@code capacity} is below 16 GiB. Logs a warning if the file system has less free space
+     * than that capacity.
      *
-     * @param capacity what the log may take of the disk; rounded down to whole segments
-     * @throws StorageException ALREADY_EXISTS if it is a device, INVALID if capacity is below 8 MiB
-     *     or more than the file system has free, IO if the disk fails
+     * @param capacity the maximum size of the log, rounded down to whole segments
+     * @throws StorageException ALREADY_EXISTS if it is already a device, INVALID if the capacity is
+     *     below 16 MiB or at least 128 TiB, IO if the disk fails
      */
     public static void format(
             Path directory, DeviceId device, ClusterId cluster, ByteSize capacity) {
@@ -192,7 +193,7 @@ public final class DeviceFormat {
         }
     }
 
-    /** Thin disks grow; on others a file system that is full before the device makes it fail. */
+    /** Only warns, because a thinly provisioned disk may grow in time. */
     private static void warnIfOvercommitted(long free, Path directory, ByteSize capacity) {
         if (capacity.bytes() > free) {
             LOG.warn(
@@ -204,7 +205,7 @@ public final class DeviceFormat {
         }
     }
 
-    /** Crash order: everything else first, the superblock last: with it the device is one. */
+    /** Writes the superblock last, so that an interrupted format leaves no valid device. */
     static void format(DeviceFiles files, Superblock wanted) throws IOException {
         long segments = wanted.capacity() / wanted.segmentBytes();
         if (segments < MIN_SEGMENTS || wanted.capacity() >= MapPage.MAX_BYTES) {
@@ -235,7 +236,7 @@ public final class DeviceFormat {
                         wanted.unit());
         files.create(LogFile.NAME).close();
         try (DeviceFile mark = files.create(SyncedMark.NAME)) {
-            SyncedMark.UNKNOWN.write(mark); // has its space before the log takes the rest
+            SyncedMark.UNKNOWN.write(mark); // allocate it before the log can fill the disk
         }
         TwinFile.create(
                         files,

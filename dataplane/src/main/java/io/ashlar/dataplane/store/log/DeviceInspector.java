@@ -33,8 +33,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks at a device that no server has open, without a cluster and without changing it: the tool
- * for the day when all else failed. Used from one thread.
+ * Reads a device offline, without a cluster and without changing it. It inspects, verifies and
+ * exports mirrors for disaster recovery. No server may have the device open. Not thread-safe.
  */
 public final class DeviceInspector implements AutoCloseable {
 
@@ -50,9 +50,9 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /**
-     * Opens a device of any cluster and replays its log in memory.
+     * Opens a device of any cluster, and replays its log in memory.
      *
-     * @throws StorageException as {@link LogStore#open}, but for WRONG_CLUSTER
+     * @throws StorageException as {@link LogStore#open} does, except for WRONG_CLUSTER
      */
     public static DeviceInspector open(Path directory) {
         try {
@@ -72,26 +72,26 @@ public final class DeviceInspector implements AutoCloseable {
         return new DeviceInspector(Recovery.inspect(files, OPTIONS));
     }
 
-    /** Which device it is. */
+    /** Returns the device's id. */
     public DeviceId id() {
         return device.superblock.device();
     }
 
-    /** Whose it is. */
+    /** Returns the cluster that the device belongs to. */
     public ClusterId cluster() {
         return device.superblock.cluster();
     }
 
-    /** What its log may take. */
+    /** Returns the maximum size of the log. */
     public long capacityBytes() {
         return device.superblock.capacity();
     }
 
     /**
-     * Its mirrors, in order of their ids, as a server that opened it now would find them; without
-     * reading which blocks they have.
+     * Returns the mirrors in order of id, as a server would find them if it opened the device now.
+     * Does not scan their block maps.
      *
-     * @param directory where it is
+     * @param directory the device's directory
      */
     public List<StoredMirror> mirrors(Path directory) {
         try {
@@ -105,7 +105,7 @@ public final class DeviceInspector implements AutoCloseable {
         }
     }
 
-    /** What is on the device, down to the number of blocks. */
+    /** Returns a report on the device, with block counts for each mirror. */
     public DeviceReport report() {
         List<DeviceReport.MirrorCount> counts = new ArrayList<>();
         device.mirrors.values().forEach(mirror -> counts.add(count(mirror)));
@@ -154,8 +154,8 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /**
-     * Reads every block of every mirror, and those that its snapshots need, and returns those that
-     * are damaged, in order.
+     * Reads all blocks of all mirrors, including old versions, and returns the damaged ones in
+     * order.
      */
     public List<BadBlock> verify() {
         List<BadBlock> bad = new ArrayList<>();
@@ -170,8 +170,8 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /**
-     * Files of which one of the two copies is damaged or behind; opening the device for a server
-     * mends them.
+     * Returns the names of the twin files with a damaged or outdated copy. A server repairs them
+     * when it opens the device.
      */
     public List<String> damagedCopies() {
         List<String> damaged = new ArrayList<>();
@@ -189,20 +189,21 @@ public final class DeviceInspector implements AutoCloseable {
         return damaged;
     }
 
-    /** Writes a mirror into a raw image as it is on the device. */
+    /** Exports a mirror to a raw image without decrypting it. */
     public List<BadBlock> export(MirrorId id, FileChannel image, long at, long end) {
         return export(id, image, at, end, BlockCipher.NONE, 0);
     }
 
     /**
-     * Writes a mirror into a raw image, which may hold other mirrors already: holes are left out,
-     * and so are damaged blocks, which are returned.
+     * Exports a mirror to a raw image, which may already hold other mirrors. Holes and damaged
+     * blocks are skipped. Returns the damaged blocks.
      *
-     * @param image open for writing
-     * @param at byte at which the mirror's first block goes
-     * @param end the image's size at least, in bytes; what goes beyond is cut off
-     * @param cipher of its volume
-     * @param place of the mirror's first block in the volume
+     * @param image the image, open for writing
+     * @param at the byte offset in the image of the mirror's first block
+     * @param end the volume's size in bytes; the image is extended to it, and nothing is written
+     *     beyond it
+     * @param cipher the volume's cipher
+     * @param place the block number in the volume of the mirror's first block
      * @throws StorageException NOT_FOUND if there is no such mirror, IO if the image cannot be
      *     written
      */
@@ -239,12 +240,14 @@ public final class DeviceInspector implements AutoCloseable {
                                         + device.mirrors.keySet()));
     }
 
-    /** Its mirrors as they were left, in order of their ids. */
+    /** Returns the mirrors in order of id, as stored, without marking any as suspect. */
     public List<StoredMirror> stored() {
         return device.mirrors.values().stream().map(MirrorState::stored).toList();
     }
 
-    /** The blocks of a mirror that were never changed: a clone inherits these. */
+    /**
+     * Returns the blocks of a mirror that were never written. A clone reads these from its parent.
+     */
     public BlockSet unwritten(MirrorId id) {
         MirrorState mirror = mirror(id);
         BlockSet unwritten = new BlockSet();
@@ -267,10 +270,11 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /**
-     * As {@link #export}, for some blocks as a snapshot has them.
+     * Like {@link #export}, but exports selected blocks of a snapshot.
      *
-     * @param cut one of the mirror's; the mirror must have no stale blocks
-     * @param wanted the blocks; those that were never changed before the snapshot stay in it
+     * @param cut a snapshot point of the mirror, which must have no stale blocks
+     * @param wanted the blocks to export; on return it holds those that were not written before the
+     *     snapshot
      */
     public List<BadBlock> exportAsOf(
             MirrorId id,
@@ -286,7 +290,7 @@ public final class DeviceInspector implements AutoCloseable {
         List<BadBlock> bad = new ArrayList<>();
         for (int p : List.copyOf(wanted.pages())) {
             if (p >= mirror.map.pages()) {
-                continue; // the clone is larger
+                continue; // the clone is larger than its parent
             }
             long first = (long) p * Blocks.PER_PAGE;
             BlockRead read = new BlockRead(device.readable, Blocks.PER_PAGE);

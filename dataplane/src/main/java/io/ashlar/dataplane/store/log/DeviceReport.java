@@ -6,18 +6,18 @@ import io.ashlar.dataplane.store.StoredMirror;
 import java.util.List;
 
 /**
- * What an offline look at a device finds.
+ * The result of inspecting a device offline.
  *
- * @param device its identity
- * @param cluster whose it is
- * @param capacityBytes what its log may take
- * @param freeBytes in segments that nothing is kept in
- * @param nextRecord number after the last record of the log
- * @param syncedThrough number of the last record that was synced, as far as anything says
- * @param clean whether it was closed in order
- * @param bootId of the machine that last opened it; empty if none did
+ * @param device the device's id
+ * @param cluster the cluster that it belongs to
+ * @param capacityBytes the maximum size of its log
+ * @param freeBytes the total size of its free segments
+ * @param nextRecord the number that follows the log's last record
+ * @param syncedThrough the highest record number that is recorded as synced
+ * @param clean whether it was closed cleanly
+ * @param bootId the boot id of the machine that last opened it, or empty
  * @param failed whether a write or sync had failed
- * @param mirrors in order of their ids
+ * @param mirrors its mirrors, in order of id
  */
 public record DeviceReport(
         DeviceId device,
@@ -37,13 +37,13 @@ public record DeviceReport(
     }
 
     /**
-     * One mirror.
+     * The block counts of one mirror.
      *
-     * @param mirror its label, standing, last change and stale blocks
-     * @param dataBlocks that have bytes
-     * @param zeroBlocks allocated zeros
-     * @param lostBlocks known to be damaged
-     * @param oldBlocks that have bytes and that only its snapshots need
+     * @param mirror its label, persistent state, last change and stale blocks
+     * @param dataBlocks blocks with data
+     * @param zeroBlocks allocated blocks of zeros
+     * @param lostBlocks blocks that are known to be damaged
+     * @param oldBlocks old versions with data that only snapshots need
      */
     public record MirrorCount(
             StoredMirror mirror,

@@ -24,10 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads of a device: one that owns its state, one that syncs, a few that read. Short reads
- * pass them by where they can ({@link FastPathReads}). The owner takes all that waits, at most a
- * bound, does it, and flushes once: the more comes in, the more shares a write. While it sleeps, a
- * {@link Lender} may take a light turn in its place.
+ * Runs a {@link DeviceCore} on threads: the device thread, which owns the state, a sync thread, and
+ * a pool of read threads. Short reads bypass them if possible ({@link FastPathReads}).
+ *
+ * <p>In each turn the device thread drains a bounded batch of requests, processes them and flushes
+ * once, so writes are coalesced under load. While it is parked, a {@link Lender} may run a short
+ * turn in its place. Elsewhere in the store, "device thread" means the thread that runs the current
+ * turn.
  */
 final class DeviceThread implements IoTaskRunner, AutoCloseable {
 
@@ -36,19 +39,19 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     private static final long TICK_NANOS = 1_000_000_000;
     private static final long POLL_NANOS = 20_000_000;
 
-    /** Longer than a read from the page cache, shorter than one from any disk. */
+    /** Longer than a read from the page cache, and shorter than a read from any disk. */
     private static final long QUICK_READ_NANOS = 12_000;
 
-    /** Longer than a few blocks take to reach the page cache. */
+    /** An upper bound for writing a few blocks to the page cache. */
     private static final long QUICK_WRITE_NANOS = 250_000;
 
-    /** What each block may take beyond that. */
+    /** The additional time allowed per block. */
     private static final long BLOCK_NANOS = 3_000;
 
-    /** So long may other requests wait for a sync that another one asked for. */
+    /** The longest average sync that may run inline and block other requests. */
     private static final long QUICK_SYNC_NANOS = 1_000_000;
 
-    /** Something to be done on the device's thread. */
+    /** Work for the device thread. */
     private interface Task {
         void run();
     }
@@ -75,15 +78,15 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     private final Thread thread;
     private final Completions completions = new Completions();
 
-    /** Who holds it owns the device's state. */
+    /** The thread that holds this lock owns the device's state. */
     private final ReentrantLock owner = new ReentrantLock();
 
-    /** A hint: a lost update among threads has one turn taken by the wrong one. */
+    /** Only a hint. After a lost update, one turn may run on the less suitable thread. */
     private volatile BatchLoad load = BatchLoad.NONE;
 
     private boolean ownerHasTime;
 
-    /** Begins to run a device that was just opened. */
+    /** Creates the threads for a recovered device, without starting them. */
     DeviceThread(Recovery.Opened opened, DeviceEnvironment environment, LogOptions options) {
         String device = opened.device().superblock.device().toString();
         this.name = "device-" + device.substring(0, 8);
@@ -110,7 +113,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         return core;
     }
 
-    /** The thread may sleep on until {@link #wake}. */
+    /** Enqueues a request. The device thread may stay parked until {@link #wake}. */
     void submit(MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
         if (request instanceof StoreRequest.Read read && fastPath.take(mirror, read, reply)) {
             return;
@@ -125,12 +128,12 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         reply.accept(new StoreAnswer.Failed(ErrorCode.IO, name + " is closed"));
     }
 
-    /** The same reply, run by {@code at} together with others. */
+    /** Wraps a reply so that it runs on {@code at}, batched with other replies. */
     Consumer<StoreAnswer> deliverOn(Executor at, Consumer<StoreAnswer> reply) {
         return answer -> {
             completions.add(at, () -> reply.accept(answer));
             if (answer instanceof StoreAnswer.Failed && owner.isHeldByCurrentThread()) {
-                completions.deliver(); // the disk may hang while its failure is noted
+                completions.deliver(); // now: recording the failure may hang on the disk
             }
         };
     }
@@ -167,7 +170,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         }
     }
 
-    /** As {@link #wake}, but the lender takes a turn that is going to be short. */
+    /** Like {@link #wake}, but runs the turn on the lender if it is expected to be short. */
     void borrowOrWake(Lender lender) {
         if (tasks.isEmpty()) {
             return;
@@ -193,7 +196,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
                 turn(hasTime, NOTHING);
             }
             if (closing || core.busy()) {
-                tasks.enqueue(NOTHING); // the device's thread goes on with it
+                tasks.enqueue(NOTHING); // the device thread continues the work
             }
         } finally {
             owner.unlock();
@@ -211,7 +214,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         }
     }
 
-    /** False once the device is closed, and nothing is left to do. */
+    /** Runs one turn. Returns false once the device is closing and no work remains. */
     private boolean ownTurn() {
         awaitWork();
         turn(/* hasTime= */ true, this::tick);
@@ -222,7 +225,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         if (core.busy() || !tasks.isEmpty()) {
             return;
         }
-        // Reads that end wake nobody: what they leave to do has time.
+        // Completed reads do not wake this thread, because their cleanup is not urgent.
         long nanos = tasksInFlight > 0 || closing ? POLL_NANOS : TICK_NANOS;
         owner.unlock();
         try {
@@ -244,7 +247,8 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         ownerHasTime = hasTime;
         try {
             write(afterRequests);
-            // A sync on the spot is short: one packet then says that it is written and durable.
+            // If a short inline sync follows, hold back the replies. One packet then acknowledges
+            // both the write and the flush.
             if (!core.awaitsSync() || !syncsInline()) {
                 execute(completions::deliver);
             }
@@ -269,7 +273,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         }
     }
 
-    /** If an invariant breaks nothing here is to be trusted any more, and nobody waits for it. */
+    /** Fails the device if a task throws: its state is then unreliable, and no request may hang. */
     private void execute(Task task) {
         try {
             task.run();
@@ -294,7 +298,9 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         }
     }
 
-    /** Done on the spot if it is quick or nothing waits behind it: handing it over costs more. */
+    /**
+     * Runs the read inline if reads are fast or nothing else waits, because a handoff costs more.
+     */
     @Override
     public void read(IoTask ioTask) {
         tasksInFlight++;
@@ -312,7 +318,8 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     }
 
     /**
-     * Done on the spot if it is small, nothing waits behind it, and such are quick on this disk.
+     * Runs the sync inline if it is small, nothing else waits, and small syncs are fast on this
+     * disk.
      */
     @Override
     public void sync(IoTask ioTask) {
@@ -329,7 +336,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         return ownerHasTime && tasks.isEmpty() && syncLatency.isBelow(QUICK_SYNC_NANOS);
     }
 
-    /** Runs it and returns what is then to be done on the device's thread. */
+    /** Runs an I/O task, and returns its completion for the device thread. */
     private Task execute(IoTask ioTask, MovingAverage latency) {
         long start = System.nanoTime();
         try {
@@ -347,7 +354,7 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         };
     }
 
-    /** Returns when everything submitted before is answered and the device is closed. */
+    /** Blocks until all submitted requests are answered and the device is closed. */
     @Override
     public void close() {
         synchronized (gate) {

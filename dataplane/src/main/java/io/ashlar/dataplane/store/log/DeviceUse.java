@@ -3,14 +3,14 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.metrics.Latency;
 
 /**
- * What is on a device, and what it has done since it was opened.
+ * A device's usage, and its counters since it was opened.
  *
- * @param capacityBytes that it was made for
- * @param liveBytes of blocks that mirrors hold
- * @param roomBytes that mirrors may still be given before it is full
- * @param logBytes written to its log
- * @param cleanedBytes of those that were moved to make room
- * @param syncs how long each took
+ * @param capacityBytes the formatted capacity
+ * @param liveBytes the bytes of block data that mirrors hold
+ * @param roomBytes the free space for new block data
+ * @param logBytes the bytes written to the log
+ * @param cleanedBytes the part of {@code logBytes} that garbage collection moved
+ * @param syncs the distribution of sync latencies
  */
 public record DeviceUse(
         long capacityBytes,

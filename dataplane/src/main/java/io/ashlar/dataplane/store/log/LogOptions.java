@@ -3,17 +3,17 @@ package io.ashlar.dataplane.store.log;
 import io.ashlar.common.block.Blocks;
 
 /**
- * The bounds of an open device.
+ * The limits and settings of an open device.
  *
- * @param batchBytes what is gathered before it is written, and memory for it
- * @param dirtyBytes written bytes after which a sync begins though nobody asked: what bounds how
- *     long a sync takes
- * @param checkpointBytes log written between two checkpoints: what recovery replays at most
- * @param aheadBytes zeros written ahead of small synced appends into space that was never written;
- *     0 to write nothing but the log
- * @param mapPages pages of maps kept in memory outside the heap, 4 KiB each for 1 MiB of blocks; a
- *     change of a page more waits until others are stored
- * @param readThreads threads that read for requests that need not wait for one another
+ * @param batchBytes the size of the write buffer, and so of the largest batch
+ * @param dirtyBytes the unsynced bytes after which a sync starts without a request; this bounds the
+ *     duration of a sync
+ * @param checkpointBytes the log bytes between checkpoints; this bounds the replay at recovery
+ * @param aheadBytes the zeros written ahead of small synced appends into space that was never
+ *     written, or 0 to write only records
+ * @param mapPages the number of block map pages in off-heap memory, each 4 KiB for 1 MiB of blocks;
+ *     when all are dirty, writes wait for a checkpoint
+ * @param readThreads the number of threads for concurrent reads
  * @param directWrites whether large batches may bypass the page cache with direct I/O
  */
 public record LogOptions(
@@ -25,7 +25,7 @@ public record LogOptions(
         int readThreads,
         boolean directWrites) {
 
-    /** For a server. */
+    /** The defaults for a storage server. */
     public static final LogOptions DEFAULT =
             new LogOptions(4 << 20, 32L << 20, 512L << 20, 1 << 20, 1 << 14, 16);
 
@@ -52,7 +52,7 @@ public record LogOptions(
                 enabled);
     }
 
-    /** The same with so much memory for maps, 1 MiB at least. */
+    /** Returns a copy with this much memory for block maps, but at least 1 MiB. */
     public LogOptions withMapBytes(long bytes) {
         int pages = Math.clamp(bytes >>> Blocks.SHIFT, 256, Integer.MAX_VALUE);
         return new LogOptions(

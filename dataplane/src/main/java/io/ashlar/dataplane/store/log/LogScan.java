@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Walks the log in the order in which it was written, from a position to where it ends: at the
- * first record that is not whole. What lies beyond was never synced, or is damage; the numbers
- * through which the log claims to be synced tell which.
+ * Scans the log in write order during recovery, from a position to the first invalid record.
+ * Anything beyond that record was either never synced or is damaged. The recorded sync numbers
+ * distinguish the two cases.
  */
 final class LogScan {
 
-    /** Told of each record in order. */
+    /** Receives each record in order. */
     interface Visitor {
         void visit(RecordFrame frame, long at) throws IOException;
     }
@@ -35,13 +35,12 @@ final class LogScan {
     private long endsAt;
 
     /**
-     * Reads the segment headers, but for those of segments that the last checkpoint needs and that
-     * were closed before it: nothing there changed since, and a large disk takes milliseconds for
-     * each.
+     * Reads the segment headers. It skips segments that the checkpoint uses and that were closed
+     * before it: they cannot have changed, and each read takes milliseconds on a large disk.
      *
-     * @param segments as the checkpoint has them
-     * @param from its position
-     * @param synced what is known to be durable from elsewhere
+     * @param segments the segments as of the checkpoint
+     * @param from the checkpoint's position
+     * @param synced the highest record number that other files record as durable
      */
     LogScan(Superblock superblock, DeviceFile log, Segments segments, LogPosition from, long synced)
             throws IOException {
@@ -63,7 +62,8 @@ final class LogScan {
     private void found(SegmentHeader header) {
         segments.sawGeneration(header.generation());
         byGeneration.put(header.generation(), header);
-        // After a log was cut the newest continuation counts: it was made after the cut.
+        // If an earlier recovery discarded part of the log, a segment has several successors. The
+        // newest one is valid.
         successors.merge(
                 header.previous(), header, (a, b) -> a.generation() > b.generation() ? a : b);
         synced = Math.max(synced, header.synced());
@@ -73,23 +73,23 @@ final class LogScan {
         return Optional.ofNullable(byGeneration.get(generation));
     }
 
-    /** Number through which the log was synced, as far as anything on the device says. */
+    /** Returns the highest record number that anything on the device records as synced. */
     long synced() {
         return synced;
     }
 
-    /** Visits every whole record from {@code from} on; returns where the log ends. */
+    /** Visits every valid record from {@code from} on, and returns the end of the log. */
     LogPosition walk(LogPosition from, Visitor visitor) throws IOException {
         LogPosition reached = from;
-        // A header that was found damaged before stays so: the log was cut here then and goes on in
-        // the next segment. That of generation 0 there never was.
+        // Start with the successor if the segment has no valid header. Either an earlier recovery
+        // found it damaged and continued in the next segment, or the generation is 0.
         Optional<SegmentHeader> next =
                 generation(from.generation())
                         .or(() -> Optional.ofNullable(successors.get(from.generation())));
         while (next.isPresent()) {
             SegmentHeader header = next.get();
             if (header.previousEnd() > reached.number()) {
-                break; // the segment before it was cut short
+                break; // records are missing from the previous segment
             }
             segments.use(header.index(), header.generation(), header.salt());
             Optional<SegmentHeader> successor =
@@ -103,7 +103,7 @@ final class LogScan {
         return reached;
     }
 
-    /** Visits the records of a segment from number {@code from}; returns the next number. */
+    /** Visits a segment's records from number {@code from} on, and returns the next number. */
     private long walkSegment(SegmentHeader header, long from, long limit, Visitor visitor)
             throws IOException {
         long start = segments.start(header.index());
@@ -118,7 +118,7 @@ final class LogScan {
             }
             RecordFrame frame = found.get();
             synced = Math.max(synced, frame.synced());
-            // What was synced keeps its place even if it rots: reading it will tell.
+            // A synced record stays in the log even if its payload is damaged. Reads detect that.
             if (number > synced && !reader.payloadIsIntact(frame, at)) {
                 break;
             }
@@ -133,26 +133,27 @@ final class LogScan {
     }
 
     /**
-     * Where the log could go on in its last segment, after it was walked; 0 if its last record does
-     * not end on a unit, or something of this use of the segment lies behind it.
+     * Returns the offset at which the log can continue in its last segment. Call this after {@link
+     * #walk}. Returns 0 if the last record is not sector-aligned, or if remains of later records
+     * follow it.
      */
     long resumeOffset() throws IOException {
         if (endsAt == 0 || endsAt % superblock.unit() != 0) {
             return 0;
         }
-        int segment = segments.of(endsAt - 1); // it may be full
+        int segment = segments.of(endsAt - 1); // endsAt may be the segment's end
         long end = segments.start(segment) + segments.segmentBytes();
         ByteBuffer bytes = ByteBuffer.allocate(1 << 20).order(ByteOrder.LITTLE_ENDIAN);
         for (long at = endsAt; at < end; at += bytes.capacity()) {
             try {
                 log.read(bytes.clear().limit((int) Math.min(bytes.capacity(), end - at)), at);
             } catch (IOException e) {
-                return 0; // no place to write to
+                return 0; // do not write to an unreadable area
             }
             bytes.flip();
             while (bytes.remaining() >= Long.BYTES) {
                 if (bytes.getLong() == segments.salt(segment)) {
-                    return 0; // a record begins here, or began to be written
+                    return 0; // a record, or a torn one
                 }
             }
         }

@@ -20,7 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A device in a directory, made by {@link DeviceFormat}, as a {@link DeviceStore}. */
+/**
+ * The log-structured {@link DeviceStore}, in a directory that {@link DeviceFormat} has formatted.
+ */
 public final class LogStore implements DeviceStore {
 
     private final DeviceThread thread;
@@ -35,13 +37,12 @@ public final class LogStore implements DeviceStore {
     }
 
     /**
-     * Opens the device in {@code directory}, which is then held until {@link #close}, and recovers
-     * what is on it.
+     * Opens and recovers the device in {@code directory}, and locks it until {@link #close}.
      *
      * @throws StorageException NOT_FOUND if there is no device, IN_USE if it is open, WRONG_CLUSTER
-     *     or WRONG_VERSION if it is not for us, CORRUPT if a file is missing, cut short or damaged
-     *     beyond use, IO if the disk fails; the message says what was found and what to do, and
-     *     nothing was changed
+     *     or WRONG_VERSION if it is incompatible, CORRUPT if a file is missing, truncated or
+     *     unusable, IO if the disk fails; the message gives the cause and the remedy, and a refused
+     *     device is unchanged
      */
     public static LogStore open(Path directory, ClusterId cluster, LogOptions options) {
         try {
@@ -87,32 +88,36 @@ public final class LogStore implements DeviceStore {
         return thread.core().recovered();
     }
 
-    /** Its mirrors as they are now; told on the device's thread, or never if it is closed. */
+    /**
+     * Reports the current mirrors on the device thread. There is no reply if the device is closed.
+     */
     public void mirrors(Consumer<List<StoredMirror>> reply) {
         thread.mirrors(reply);
     }
 
-    /** How it is used now; told on the device's thread, or never if it is closed. */
+    /**
+     * Reports the current usage on the device thread. There is no reply if the device is closed.
+     */
     public void use(Consumer<DeviceUse> reply) {
         thread.use(reply);
     }
 
-    /** Bytes that went to the log since the device was opened. */
+    /** Returns the bytes written to the log since the device was opened. */
     long logBytes() {
         return thread.core().logBytes();
     }
 
-    /** Bytes of the log that were queued for direct I/O since it was opened; from any thread. */
+    /** Returns the log bytes submitted with direct I/O since the device was opened. Thread-safe. */
     public long directBytes() {
         return thread.core().directBytes();
     }
 
-    /** Why the device failed, if it did: since then every request is refused with that. */
+    /** Returns the error message if the device has failed. All requests then fail with it. */
     public Optional<String> failure() {
         return thread.core().failure().map(StoreAnswer.Failed::message);
     }
 
-    /** Links the system calls of devices, so that the first one opens sooner. */
+    /** Links the native functions in advance, so that the first device opens faster. */
     public static void link() {
         DirectoryFiles.link();
     }

@@ -1,16 +1,16 @@
 package io.ashlar.dataplane.store.log;
 
-/** How long something takes of late: a running mean that several threads feed. */
+/** An exponential moving average of a duration. Several threads may update it. */
 final class MovingAverage {
     private volatile long mean = Long.MAX_VALUE;
 
     void add(long nanos) {
         long before = mean;
-        // A lost update among threads costs one sample.
+        // A lost update only drops one sample.
         mean = before == Long.MAX_VALUE ? nanos : before + (nanos - before) / 8;
     }
 
-    /** False until it was done once. */
+    /** Returns whether the average is below the limit; false before the first sample. */
     boolean isBelow(long nanos) {
         return mean < nanos;
     }

@@ -32,13 +32,16 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens a device: checks what it is, replays its log, and settles which mirrors are suspect. */
+/**
+ * Opens a device: validates its files, replays the log from the last checkpoint, and marks the
+ * mirrors as suspect if writes may have been lost. Runs on the opening thread.
+ */
 final class Recovery {
 
-    /** With fewer free segments than this none is left unfinished without need. */
+    /** With fewer free segments than this, the last segment is continued if that is safe. */
     private static final int MIN_FREE_SEGMENTS = 8;
 
-    /** Records whose maps the disk may fetch while those before them are applied. */
+    /** How many records ahead replay prefetches map pages. */
     private static final int PREFETCH_RECORDS = 128;
 
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -52,23 +55,23 @@ final class Recovery {
     }
 
     /**
-     * An open device and where its log goes on.
+     * A recovered device.
      *
-     * @param device its mirrors are in memory
-     * @param end where the next record goes
-     * @param resumeAt byte of the log at which it does; 0 for a fresh segment
+     * @param device the device, with its mirrors in memory
+     * @param end the position of the next record
+     * @param resumeAt the log offset of the next record, or 0 to start a new segment
      */
     record Opened(Device device, LogPosition end, long resumeAt) {}
 
     /**
-     * What is on a device.
+     * The result of replaying a device.
      *
-     * @param device its mirrors are in memory
-     * @param table as it was left
-     * @param end where the log ends
-     * @param synced number through which it was synced, as far as anything says
-     * @param queued what was on its way past the page cache
-     * @param scan what read it
+     * @param device the device, with its mirrors in memory
+     * @param table the device table as it was found
+     * @param end the end of the log
+     * @param synced the highest record number that is recorded as synced
+     * @param queued the last record that was submitted with direct I/O
+     * @param scan the scan that read the log
      */
     record Found(
             Device device,
@@ -78,17 +81,19 @@ final class Recovery {
             QueuedMark queued,
             LogScan scan) {
 
-        /** Whether records are missing that had been synced. */
+        /** Returns whether records that had been synced are missing. */
         boolean lostSyncedRecords() {
             return end.number() <= synced;
         }
 
-        /** Whether a write has failed that the last process had answered and not awaited. */
+        /** Returns whether a direct write that the previous process had acknowledged is missing. */
         boolean lostQueuedRecords() {
             return !table.clean() && end.number() <= queued.through();
         }
 
-        /** Whether writes may be gone: all mirrors of the device are suspect then (P5). */
+        /**
+         * Returns whether writes may be lost, which makes all mirrors suspect (protocol.md, P5).
+         */
         boolean mayLackWrites(PageCacheIdentity now) {
             return table.mayLackWrites(now)
                     || lostSyncedRecords()
@@ -100,8 +105,8 @@ final class Recovery {
     /**
      * Opens a device of {@code cluster}.
      *
-     * @throws StorageException NOT_FOUND, WRONG_CLUSTER, WRONG_VERSION or CORRUPT: nothing was
-     *     changed
+     * @throws StorageException NOT_FOUND, WRONG_CLUSTER, WRONG_VERSION or CORRUPT, with the device
+     *     unchanged
      */
     static Opened open(
             DeviceFiles files, ClusterId cluster, DeviceEnvironment environment, LogOptions options)
@@ -130,16 +135,17 @@ final class Recovery {
     }
 
     /**
-     * The next record goes to a fresh segment: what lies behind the end of the last one never comes
-     * back. But when few are free and only the process ended, it goes on there, where nothing lies
-     * behind: a full device that is killed again and again would run out of segments.
+     * Chooses where to append. Normally that is a new segment, so that discarded records behind the
+     * end can never reappear. But a full device whose process is killed repeatedly would then run
+     * out of segments. So the last segment is continued if few are free, no write was lost, and
+     * nothing follows the end.
      */
     private long resumeAt(Found found) throws IOException {
         boolean orderly = !found.mayLackWrites(device.cacheIdentity);
         return orderly && shortOfSegments() ? found.scan.resumeOffset() : 0;
     }
 
-    /** Also where the file system has none left for the next few ({@code SpaceReservation}). */
+    /** Also true if the file system has no space for the next few segments. */
     private boolean shortOfSegments() throws IOException {
         Segments segments = device.segments;
         int used = segments.usedUpTo();
@@ -150,7 +156,7 @@ final class Recovery {
                                 segments.start(used), next * segments.segmentBytes()));
     }
 
-    /** Replays a device of any cluster, changes nothing, and tells what was found. */
+    /** Replays a device of any cluster in memory, without changing its files. */
     static Found inspect(DeviceFiles files, LogOptions options) throws IOException {
         Superblock superblock = superblock(files);
         return new Recovery(files, device(files, superblock, PageCacheIdentity.UNKNOWN, options))
@@ -242,7 +248,8 @@ final class Recovery {
             if (mirror != null && mirror.row.birth() == image.birth()) {
                 mirror.restore(image);
             } else {
-                // Dropped since. Its blocks still count in the root, and are yet to be given up.
+                // The mirror was dropped. The root still counts its blocks, so they must be
+                // reclaimed.
                 int listed =
                         image.pages().stream().mapToInt(page -> page.number() + 1).max().orElse(0);
                 droppedMap(image, image.index(), listed).restore(image);
@@ -264,8 +271,9 @@ final class Recovery {
     }
 
     /**
-     * Applies records a little after they were read. After a power cut no map is in memory, and
-     * each may belong to another page: so the disk fetches many at once.
+     * Applies each record some time after it was read. After a power loss no map page is cached,
+     * and each record may need a different one. The delay lets the disk fetch many pages in
+     * parallel.
      */
     private final class PrefetchingReplay implements LogScan.Visitor {
 
@@ -277,7 +285,7 @@ final class Recovery {
         public void visit(RecordFrame frame, long at) {
             LogRecord record = frame.record();
             MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));
-            // Records of mirrors that were dropped, or whose creation was lost, mean nothing.
+            // Ignore records of mirrors that were dropped, or whose creation was lost.
             if (mirror != null && mirror.row.owner().equals(record.owner())) {
                 for (int page : record.changedPages()) {
                     mirror.map.prefetch(page);
@@ -303,9 +311,9 @@ final class Recovery {
     }
 
     /**
-     * Marks mirrors suspect where the device may have lost what was never synced, or what was (P5).
-     * The marks and what they were judged by go to disk as one: a crash before leaves both as they
-     * were.
+     * Marks all mirrors as suspect if the device may have lost writes (protocol.md, P5). The marks
+     * and the new page cache identity are written in one table update, so a crash before it leaves
+     * the evidence in place.
      */
     private void recordOutcome(Found found) throws IOException {
         if (found.lostSyncedRecords()) {
@@ -326,11 +334,12 @@ final class Recovery {
         if (found.mayLackWrites(device.cacheIdentity)) {
             device.mirrors.values().forEach(mirror -> mirror.row = mirror.row.suspect());
         }
-        // 1. What was found is durable, so that records may say so. 2. The verdict.
+        // 1. Sync the replayed records, because new records will declare them durable. 2. Write the
+        // table.
         syncLog();
         device.table.replace(device.table(false, false, 0).encode(), device.version);
         if (!found.queued.equals(QueuedMark.NONE)) {
-            QueuedMark.NONE.write(device.mark); // its numbers may be given again
+            QueuedMark.NONE.write(device.mark); // its record numbers may be reused
         }
         repair(device.root);
         try (TwinFile twin =
@@ -340,8 +349,8 @@ final class Recovery {
     }
 
     /**
-     * The kernel tells of a failed sync once: who opens the device next would hear that all is
-     * well.
+     * Records a failed sync in the table. The kernel reports it only once, so the next open would
+     * miss it.
      */
     private void syncLog() throws IOException {
         try {

@@ -1,12 +1,12 @@
 /**
- * The device store: one append-only, checksummed log a device, and the maps that say where in it
- * each block of each mirror is.
+ * The log-structured device store. A device has one append-only, checksummed log, and a block map
+ * for each mirror that locates its blocks in the log. device-format.md describes the files.
  *
- * <p>{@code DeviceCore} is the whole of it without threads: requests go in, bytes go to {@code
- * DeviceFiles}, answers come out, and what must be synced is handed over as {@code SyncWork}.
- * {@code LogStore} puts it on its threads. State changes on one path only ({@code Replay}), at run
- * time as in recovery: what is in memory is always what replaying the log yields. device-format.md,
- * one folder up, describes every byte.
+ * <p>{@code DeviceCore} holds the logic without threads, {@code DeviceThread} runs it, and {@link
+ * LogStore} is the public entry point. {@code Recovery} opens a device.
+ *
+ * <p>The subpackages are internal. Each uses only the earlier ones in this order: {@code task},
+ * {@code format}, {@code state}, {@code write}, {@code gc}, {@code read}.
  */
 @NullMarked
 package io.ashlar.dataplane.store.log;

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * One block of a page in the body of a COPY or RELOCATE: 16 bytes.
+ * The 16-byte description of one block version in the body of a COPY or RELOCATE record.
  *
- * @param index within the page
- * @param kind as {@code MapPage} has it
- * @param checksum CRC32C of its bytes; 0 without bytes
- * @param seq of the change that it holds
+ * @param index the block's index in its page
+ * @param kind {@link #HOLE}, {@link #DATA}, {@link #ZERO} or {@link #LOST}
+ * @param checksum the CRC32C of the data, or 0 without data
+ * @param seq the seq of the change that wrote this version
  */
 public record BlockEntry(int index, byte kind, int checksum, long seq) {
 

@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Little-endian fields into an array that grows. */
+/** Writes little-endian fields into a growing array. */
 public final class ByteWriter {
 
     private ByteBuffer buffer;
@@ -14,7 +14,7 @@ public final class ByteWriter {
         this(256);
     }
 
-    /** Copies nothing if just so many bytes are written. */
+    /** Creates a writer that avoids all copying if exactly {@code bytes} bytes are written. */
     public ByteWriter(int bytes) {
         buffer = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -47,25 +47,25 @@ public final class ByteWriter {
         return u64(value.getMostSignificantBits()).u64(value.getLeastSignificantBits());
     }
 
-    /** Length as u32, then UTF-8. */
+    /** Writes the length as a u32, then the text in UTF-8. */
     ByteWriter text(String value) {
         return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Length as u32, then the bytes. */
+    /** Writes the length as a u32, then the bytes. */
     ByteWriter bytes(byte[] value) {
         u32(value.length);
         ensureCapacity(value.length).put(value);
         return this;
     }
 
-    /** All that remains in {@code value}. */
+    /** Writes the remaining bytes of {@code value}. */
     public ByteWriter put(ByteBuffer value) {
         ensureCapacity(value.remaining()).put(value);
         return this;
     }
 
-    /** What was written; nothing more may be. */
+    /** Returns the written bytes. The writer must not be used afterwards. */
     public byte[] toBytes() {
         if (!buffer.hasRemaining()) {
             return buffer.array();

@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a device knows durably beside its log, replaced as a whole: how it was left, and its mirrors
- * with their labels and standings. It lies apart from the log so that damage there never makes a
- * standing go back, and so that a full device still takes one.
+ * The device table, which records how the device was shut down, and each mirror's label and
+ * persistent state. It is replaced atomically. It is stored outside the log, so that log damage
+ * cannot roll back an accepted epoch, and so that a full device can still update it.
  *
- * @param cacheIdentity of what was written since the device was last opened
- * @param clean whether it was closed in order
- * @param syncFailed whether a write or sync failed since mirrors were last marked suspect
- * @param end if clean, the number after the last record
- * @param rows one a mirror
+ * @param cacheIdentity the page cache that was in use when the device was last opened
+ * @param clean whether the device was closed cleanly
+ * @param syncFailed whether a write or sync has failed since the mirrors were last marked suspect
+ * @param end after a clean shutdown, the number that follows the last record
+ * @param rows one row per mirror
  */
 public record DeviceTable(
         PageCacheIdentity cacheIdentity,
@@ -34,14 +34,15 @@ public record DeviceTable(
     public static final int MAGIC = 0x54485341; // "ASHT"
 
     /**
-     * Its content is that of version 1. It says that the log may hold records which that did not
-     * know: it is replaced before the first is appended, so no older software cuts the log there.
+     * Has the same layout as version 1, but signals that the log may hold newer record types. It is
+     * written before the first such record, so older software refuses the device instead of
+     * truncating the log there.
      */
     public static final int VERSION = 2;
 
     /**
-     * The same content again, before the first snapshot is appended. A device that never had one
-     * can be used by software that knows none.
+     * Has the same layout, and is written before the first snapshot record. A device that never had
+     * a snapshot remains usable by software without snapshots.
      */
     public static final int SNAPSHOTS = 3;
 
@@ -52,7 +53,7 @@ public record DeviceTable(
         rows = List.copyOf(rows);
     }
 
-    /** Whether writes may be gone that were not synced when the device was left. */
+    /** Returns whether writes that were unsynced when the device was last used may be lost. */
     public boolean mayLackWrites(PageCacheIdentity now) {
         return !clean && now.mayHaveLostWritesOf(cacheIdentity);
     }
@@ -65,7 +66,8 @@ public record DeviceTable(
                 .u64(end)
                 .u32(rows.size());
         rows.forEach(row -> row.encode(to));
-        // Software that does not know what follows does not read as far.
+        // Optional trailing sections follow. Older software stops reading before those it does not
+        // know.
         List<MirrorRow> encrypted =
                 rows.stream().filter(row -> row.label().key().isPresent()).toList();
         List<MirrorRow> withLineage =

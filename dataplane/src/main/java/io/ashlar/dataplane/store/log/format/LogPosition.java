@@ -1,11 +1,13 @@
 package io.ashlar.dataplane.store.log.format;
 
 /**
- * A place between two records of the log.
+ * A position between two log records.
  *
- * @param generation of the segment that holds the record before it; 0 at the very beginning
- * @param end number after the record before it
- * @param number of the record after it, from 1; above {@code end} only where damage was cut off
+ * @param generation the generation of the segment that holds the previous record, or 0 at the start
+ *     of the log
+ * @param end the previous record's number plus 1
+ * @param number the next record's number, counted from 1; it exceeds {@code end} only where damaged
+ *     records were discarded
  */
 public record LogPosition(long generation, long end, long number) {
 
@@ -15,7 +17,7 @@ public record LogPosition(long generation, long end, long number) {
         return new LogPosition(generation, number, number);
     }
 
-    /** The same place, with numbers going on no lower than {@code lowest}. */
+    /** Returns the same position, with the next record numbered at least {@code lowest}. */
     public LogPosition numberedFrom(long lowest) {
         return new LogPosition(generation, end, Math.max(number, lowest));
     }

@@ -7,19 +7,19 @@ import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 
 /**
- * The meaning of a record, without its frame and payload.
+ * The logical content of a log record, without its frame and payload.
  *
- * @param type what it is
- * @param trim whether a ZERO, or a TAIL of one, gives its space back
- * @param owner of which mirror
- * @param position of the change; of the start for RESYNC; {@code START} where it means nothing
- * @param first first block; for COPY, RELOCATE, MAP_PAGE and MAP_CHANGES the page, for MAP_INDEX
- *     the part, for CUT, and a TAIL without blocks, the snapshot
- * @param blocks how many blocks or entries
- * @param floor highest seq known to be on all required mirrors
- * @param layer for records of maps: which map of the mirror, see {@code SnapshotVersions}; for CUT
- *     and RESYNC how many pages of old versions find room in any case
- * @param body by type, little-endian
+ * @param type the record type
+ * @param trim whether a ZERO record, or its TAIL copy, leaves a hole
+ * @param owner the mirror that the record belongs to
+ * @param position the change's position, the start position for RESYNC, or {@code START} if unused
+ * @param first the first block; the page for COPY, RELOCATE, MAP_PAGE and MAP_CHANGES; the part for
+ *     MAP_INDEX; the snapshot id for CUT and for a TAIL without blocks
+ * @param blocks the number of blocks or entries
+ * @param floor the highest seq known to be on all required mirrors
+ * @param layer for map records, the map's layer (see {@code SnapshotVersions}); for CUT and RESYNC,
+ *     the number of map pages reserved for old versions
+ * @param body the type-specific fields, little-endian
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record LogRecord(
@@ -35,7 +35,7 @@ public record LogRecord(
 
     public static final byte[] NO_BODY = {};
 
-    /** One that says nothing of old versions. */
+    /** Creates a record with layer 0. */
     public LogRecord(
             RecordType type,
             boolean trim,
@@ -48,12 +48,12 @@ public record LogRecord(
         this(type, trim, owner, position, first, blocks, floor, 0, body);
     }
 
-    /** The body, ready to read. */
+    /** Returns a buffer for reading the body. */
     public ByteBuffer fields() {
         return ByteBuffer.wrap(body).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** CRC32C of each block of the payload, in order; none for records of maps. */
+    /** Returns the CRC32C of each payload block, in order. Map records have none. */
     public int[] payloadChecksums() {
         return switch (type) {
             case WRITE, REPAIR, TAIL -> plainChecksums();
@@ -68,7 +68,7 @@ public record LogRecord(
         return checksums;
     }
 
-    /** The pages that applying this changes, in whatever maps the mirror has. */
+    /** Returns the numbers of the map pages that applying this record changes, in any layer. */
     public int[] changedPages() {
         if (blocks == 0) {
             return new int[0];
@@ -84,7 +84,7 @@ public record LogRecord(
         };
     }
 
-    /** A body of checksums alone. */
+    /** Encodes a body that consists only of checksums. */
     public static byte[] checksumBody(int... checksums) {
         ByteBuffer body =
                 ByteBuffer.allocate(checksums.length * Integer.BYTES)

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A checkpoint: the state of all mirrors at one position of the log, from which replay goes on. The
- * maps and their indexes lie in the log; this says where the indexes are.
+ * The root of a checkpoint: the state of all mirrors at one log position. The block maps and their
+ * indexes are stored in the log, and the root locates the indexes.
  *
- * @param position replay begins here
- * @param segments those in use when the checkpoint was finished
- * @param mirrors those that existed at the position, and dropped ones whose blocks still counted
+ * @param position the position at which replay starts
+ * @param segments the segments in use when the checkpoint finished
+ * @param mirrors the mirrors that existed at the position, and dropped mirrors whose blocks were
+ *     not yet reclaimed
  */
 public record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage> mirrors) {
 
@@ -21,10 +22,10 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     public static final int MAGIC = 0x50485341; // "ASHP"
     public static final int VERSION = 2;
 
-    /** With {@code SnapshotVersions} of each mirror. */
+    /** The version that adds a {@link SnapshotsImage} to each mirror. */
     public static final int SNAPSHOTS = DeviceTable.SNAPSHOTS;
 
-    /** Named the pages of the maps themselves, and not how much of them lies in a segment. */
+    /** The version that listed the map pages directly, and had no map bytes per segment. */
     private static final int WITHOUT_INDEX = 1;
 
     public static final MapRoot EMPTY = new MapRoot(LogPosition.START, List.of(), List.of());
@@ -32,40 +33,40 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     /**
      * A segment in use.
      *
-     * @param live blocks in it that maps point to, as of the position
-     * @param maps bytes in it of maps and their indexes
+     * @param live the number of its blocks that maps point to, as of the checkpoint position
+     * @param maps the bytes of map pages and index parts in it
      */
     public record SegmentUse(int index, long generation, long salt, int live, int maps) {}
 
     /**
-     * A part of the index of a map.
+     * The location of one part of a map's index.
      *
-     * @param number which
-     * @param pages how many pages it knows of
-     * @param at where its bytes begin in the log; 0 if it was never stored
-     * @param checksum CRC32C of them
-     * @param newest no change in those pages has a higher seq
+     * @param number the part's number
+     * @param pages the number of pages that it lists
+     * @param at its offset in the log, or 0 if it was never stored
+     * @param checksum the CRC32C of one copy
+     * @param newest an upper bound for the seqs in its pages
      */
     public record IndexPart(int number, int pages, long at, int checksum, long newest) {
 
         static final int BYTES = 28;
 
-        /** One that was never stored. */
+        /** Returns a part that was never stored. */
         public static IndexPart none(int number) {
             return new IndexPart(number, 0, 0, 0, 0);
         }
     }
 
     /**
-     * A mirror's state.
+     * A mirror's state at the checkpoint.
      *
-     * @param birth tells this mirror from another that has or had its id
-     * @param stale as {@link StaleBody} has it
-     * @param tailFirst seq of the first change of the tail
-     * @param tail as {@code TailIndex} has it
-     * @param versions its snapshots
-     * @param index all parts of it
-     * @param pages all pages that ever held anything, where a root without index named them
+     * @param birth distinguishes the mirror from others with the same id; see {@link Owner}
+     * @param stale the stale blocks, encoded by {@link StaleBody}
+     * @param tailFirst the seq of the first change in {@code tail}
+     * @param tail the entries of the mirror's {@code TailIndex}
+     * @param versions its snapshots and layers of old versions
+     * @param index all parts of the index of its current map
+     * @param pages the map pages, in a root of version 1 only
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record MirrorImage(
@@ -80,7 +81,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
             List<IndexPart> index,
             PageList pages) {
 
-        /** One that is no more, but for what its map is yet to give up. */
+        /** Returns the image of a dropped mirror, which has only a map left to reclaim. */
         public static MirrorImage dropped(Owner owner) {
             return new MirrorImage(
                     owner.mirror(),
@@ -95,7 +96,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
                     PageList.NONE);
         }
 
-        /** With the indexes of its maps, that of the head first. */
+        /** Returns a copy with the indexes of all its maps. The current map's index comes first. */
         public MirrorImage with(List<List<IndexPart>> stored) {
             return new MirrorImage(
                     id,
@@ -112,11 +113,11 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     }
 
     /**
-     * What {@code SnapshotVersions} knows.
+     * The stored form of a mirror's {@code SnapshotVersions}.
      *
      * @param needsPrune whether there may be old versions that no snapshot needs
-     * @param reservedPages pages that old versions may yet take
-     * @param layers the parts of the index of each
+     * @param reservedPages the number of map pages reserved for future old versions
+     * @param layers the index parts of each layer
      */
     public record SnapshotsImage(
             List<Cut> cuts, boolean needsPrune, int reservedPages, List<List<IndexPart>> layers) {
@@ -154,7 +155,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         }
     }
 
-    /** In the form of a version that the device may have. */
+    /** Encodes the root in the given format version. */
     public byte[] encode(int version) {
         ByteWriter to = new ByteWriter(encodedBytes(version));
         to.u64(position.generation()).u64(position.end()).u64(position.number());
@@ -172,7 +173,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         return to.toBytes();
     }
 
-    /** Exactly: there is memory for a large root once, not for copies of it. */
+    /** Computes the exact size, so that encoding a large root needs no copies. */
     private int encodedBytes(int version) {
         long bytes = 3 * Long.BYTES + 2 * Integer.BYTES + segments.size() * 28L;
         for (MirrorImage m : mirrors) {
@@ -201,7 +202,7 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
         }
     }
 
-    /** Of any version up to {@link #SNAPSHOTS}. */
+    /** Decodes a root of any version up to {@link #SNAPSHOTS}. */
     public static MapRoot decode(TwinFile file) throws IOException {
         ByteBuffer body = file.read();
         return decode(body, file.version());

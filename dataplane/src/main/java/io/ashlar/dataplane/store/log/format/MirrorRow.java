@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A mirror's row in the device's table.
+ * A mirror's row in the device table.
  *
  * @param birth see {@link Owner}
  */

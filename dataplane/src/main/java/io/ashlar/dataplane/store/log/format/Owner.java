@@ -1,10 +1,10 @@
 package io.ashlar.dataplane.store.log.format;
 
 /**
- * Whose a record is. An id alone does not say it: a mirror may be dropped and its id made anew, and
- * of the two the log may remember what the table has not yet heard of.
+ * Identifies the mirror that a log record belongs to. The id alone is not enough: a mirror can be
+ * dropped and created again with the same id, and the log can hold records of both.
  *
  * @param mirror the mirror's id
- * @param birth number that the next record had when the mirror was made
+ * @param birth the number of the next log record at the time the mirror was created
  */
 public record Owner(long mirror, long birth) {}

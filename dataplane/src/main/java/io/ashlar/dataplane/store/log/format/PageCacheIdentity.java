@@ -10,13 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long the kernel keeps what was written and not synced: until the machine stops, or the file
- * system does. One that shuts itself down after an error drops it when it is unmounted.
+ * Identifies the page cache that holds a device's unsynced writes. If the identity has changed
+ * after an unclean shutdown, those writes may be lost. The page cache is lost at a reboot, and when
+ * a file system that shut down after an error is unmounted.
  *
- * @param bootId names the machine's current boot; empty if unknown
- * @param mount names the time for which the file system has been in use, however often it was
- *     mounted elsewhere meanwhile: a container's mounts are new at each start, and what was written
- *     is still there. It also names the log file. Empty where the file system does not tell
+ * @param bootId the kernel's boot id, or empty if unknown
+ * @param mount identifies the file system's current activation and the log file, or is empty if the
+ *     file system does not expose it. Bind mounts do not change it, because a restarted container
+ *     has new mounts but the same page cache
  */
 public record PageCacheIdentity(String bootId, String mount) {
 
@@ -27,7 +28,7 @@ public record PageCacheIdentity(String bootId, String mount) {
     private static final Path BLOCK_DEVICES = Path.of("/sys/dev/block");
     private static final Path FILE_SYSTEMS = Path.of("/sys/fs");
 
-    /** The current one of what is written below a directory. */
+    /** Returns the current identity for the device in a directory. */
     public static PageCacheIdentity of(Path directory) throws IOException {
         String mount = mount(directory);
         return new PageCacheIdentity(
@@ -36,9 +37,9 @@ public record PageCacheIdentity(String bootId, String mount) {
     }
 
     /**
-     * The inode and birth time of the device's log. A copy of a running device has others, and
-     * lacks what was written after it was made. Where the file system records no birth time, Java
-     * gives the time of the last change, so only the inode is used.
+     * Returns the inode and birth time of the device's log. They differ in a copy of a running
+     * device, which lacks later writes. If the file system records no birth time, Java returns the
+     * modification time instead, so only the inode is used.
      */
     static String logFile(Path directory) throws IOException {
         Path log = directory.resolve(LogFile.NAME);
@@ -50,9 +51,9 @@ public record PageCacheIdentity(String bootId, String mount) {
         return " " + Files.getAttribute(log, "unix:ino") + (born ? " " + file.creationTime() : "");
     }
 
-    /** Whether what was written in that one, and not synced, may be gone in this one. */
+    /** Returns whether unsynced writes made under the identity {@code before} may be lost. */
     boolean mayHaveLostWritesOf(PageCacheIdentity before) {
-        // Only the words that both have are compared: earlier versions name no log file.
+        // Compare only the common prefix, because earlier versions did not record the log file.
         boolean sameMount =
                 mount.isEmpty()
                         || before.mount.isEmpty()
@@ -62,8 +63,9 @@ public record PageCacheIdentity(String bootId, String mount) {
     }
 
     /**
-     * ext4, xfs and others have a directory {@code /sys/fs/TYPE/DISK} while they are in use. The
-     * kernel numbers it anew each time it is made.
+     * Returns the file system type and the inode number of {@code /sys/fs/TYPE/DISK}. On ext4, XFS
+     * and others, the kernel creates that directory with a new inode number each time it activates
+     * the file system.
      */
     private static String mount(Path directory) throws IOException {
         long device = (Long) Files.getAttribute(directory, "unix:dev");
@@ -83,11 +85,14 @@ public record PageCacheIdentity(String bootId, String mount) {
         return "";
     }
 
-    /** Its files name no disk. The mount table does, and {@code /sys/fs/btrfs/UUID/devices}. */
+    /**
+     * Btrfs files report no real block device. Finds it in the mount table, and matches it against
+     * {@code /sys/fs/btrfs/UUID/devices}.
+     */
     private static String mountOfBtrfs(Path directory) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(FILE_SYSTEMS.resolve("btrfs"))) {
             Path named = Path.of(Files.getFileStore(directory).name());
-            Path disk = Files.exists(named) ? named.toRealPath() : named; // a container lacks it
+            Path disk = Files.exists(named) ? named.toRealPath() : named; // absent in a container
             for (Path used : all) {
                 if (Files.exists(used.resolve("devices/" + disk.getFileName()))) {
                     return "btrfs " + Files.getAttribute(used, "unix:ino");
@@ -99,7 +104,7 @@ public record PageCacheIdentity(String bootId, String mount) {
         return "";
     }
 
-    /** As glibc's {@code gnu_dev_major}. */
+    /** Equivalent to glibc's {@code gnu_dev_major}. */
     private static long major(long device) {
         return ((device >>> 8) & 0xfff) | ((device >>> 32) & 0xfffff000L);
     }

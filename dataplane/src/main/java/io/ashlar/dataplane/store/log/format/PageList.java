@@ -6,8 +6,8 @@ import java.util.AbstractList;
 import java.util.RandomAccess;
 
 /**
- * The pages of a map as they lie in a root of version 1, 16 bytes each: a large device has
- * millions, too many for an object each.
+ * The list of map pages in a root of version 1. It is a view of the 16-byte entries, because a
+ * large device has too many pages for one object each.
  */
 public final class PageList extends AbstractList<PageList.Page> implements RandomAccess {
 
@@ -17,14 +17,14 @@ public final class PageList extends AbstractList<PageList.Page> implements Rando
 
     private final ByteBuffer bytes;
 
-    /** A page of a map: where its bytes begin in the log, and their CRC32C. */
+    /** A map page's number, log offset and CRC32C. */
     public record Page(int number, long at, int checksum) {}
 
     private PageList(ByteBuffer bytes) {
         this.bytes = bytes;
     }
 
-    /** Of so many that lie in {@code from}, which is not to change any more. */
+    /** Consumes {@code count} entries from a buffer, whose content must not change afterwards. */
     static PageList read(ByteBuffer from, int count) {
         ByteBuffer bytes = from.slice(from.position(), count * ENTRY);
         from.position(from.position() + count * ENTRY);

@@ -4,12 +4,15 @@ import io.ashlar.common.block.Blocks;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Which block of its mirror each block of a record's payload is. */
+/** Maps the blocks in a record's payload to block numbers in the mirror. */
 public final class PayloadBlocks {
 
     private PayloadBlocks() {}
 
-    /** In the order of the payload; nothing for records without blocks of the mirror. */
+    /**
+     * Returns the block numbers in payload order. The result is empty for records without block
+     * data.
+     */
     public static long[] of(LogRecord record) {
         return switch (record.type()) {
             case WRITE, REPAIR, TAIL -> run(record);

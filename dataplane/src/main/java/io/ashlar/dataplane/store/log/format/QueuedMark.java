@@ -7,11 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Through which record the log was queued for the disk, past the page cache. Only the process
- * learns that such a write has failed. If it is killed first, this mark shows the next one that the
- * log lacks something (P5). It lies behind the {@link SyncedMark}, and lasts as long as the cache.
+ * Records the last log record that was submitted with direct I/O. The kernel reports a failed
+ * direct write only to the submitting process. If that process is killed first, this mark lets
+ * recovery detect the missing records (protocol.md, P5). The mark follows the {@link SyncedMark} in
+ * its file, and only needs to last as long as the page cache.
  *
- * @param through number of the last such record; 0 if none is known
+ * @param through the record's number, or 0 if none is known
  */
 public record QueuedMark(long through) {
 

@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * How a record lies in the log: a header of 104 bytes, the body, zeros up to a multiple of 8, the
- * payload, zeros up to {@code recordBytes}. The header's checksum covers header and body; payload
- * blocks have their own in the body.
+ * The layout of a record in the log: a 104-byte header, the body, zeros up to a multiple of 8, the
+ * payload, and zeros up to {@code recordBytes}. The header's checksum covers the header and the
+ * body. The body holds the checksums of the payload.
  *
- * @param record what it means; its body may not be read yet
- * @param salt of the segment it was written into: a record of an earlier use of the space differs
- * @param number running number over the device
- * @param synced number through which the log was durable when this was appended
- * @param bodyBytes length of the body
- * @param payloadBytes length of the payload: whole blocks, but for records of maps
- * @param recordBytes length in all, padding included
- * @param checksum CRC32C of the header, with this field zero, and the body
+ * @param record the logical record; its body is empty until {@link #withBody}
+ * @param salt the segment's salt, which distinguishes the record from leftovers of an earlier use
+ * @param number the record's sequence number on the device
+ * @param synced the highest record number that was durable when this record was appended
+ * @param bodyBytes the length of the body
+ * @param payloadBytes the length of the payload, in whole blocks except for map records
+ * @param recordBytes the total length, including padding
+ * @param checksum the CRC32C of the header, with this field zero, and the body
  */
 public record RecordFrame(
         LogRecord record,
@@ -36,12 +36,12 @@ public record RecordFrame(
     private static final int TRIM = 1;
     private static final int CHECKSUM_AT = 8;
 
-    /** Where the payload begins, from the start of the record. */
+    /** Returns the payload's offset from the start of the record. */
     public static int payloadOffset(int bodyBytes) {
         return HEADER + ((bodyBytes + 7) & ~7);
     }
 
-    /** Length without padding after the payload. */
+    /** Returns a record's length without the padding after the payload. */
     public static long unpadded(int bodyBytes, int payloadBytes) {
         return (long) payloadOffset(bodyBytes) + payloadBytes;
     }
@@ -60,7 +60,7 @@ public record RecordFrame(
                 .put((byte) VERSION)
                 .put((byte) record.type().number())
                 .put((byte) (record.trim() ? TRIM : 0))
-                .put((byte) 0) // encoding of the payload: plain
+                .put((byte) 0) // payload encoding: plain
                 .putInt(0)
                 .putInt(record.body().length)
                 .putLong(salt)
@@ -80,8 +80,8 @@ public record RecordFrame(
     }
 
     /**
-     * Reads a header; nothing if it is none of ours, of another version or inconsistent. Whether
-     * its checksum is right is known only with the body: {@link #withBody}.
+     * Decodes a header. Returns empty if its magic, version or lengths are invalid. The checksum is
+     * verified later, by {@link #withBody}.
      */
     static Optional<RecordFrame> decode(ByteBuffer header) {
         ByteBuffer in = header.duplicate().order(ByteOrder.LITTLE_ENDIAN);
@@ -121,7 +121,7 @@ public record RecordFrame(
                         in.getInt(CHECKSUM_AT)));
     }
 
-    /** The record with its body, if header and body match the checksum. */
+    /** Returns the frame with its body, or empty if the checksum does not match. */
     Optional<RecordFrame> withBody(ByteBuffer header, byte[] body) {
         ByteBuffer copy = ByteBuffer.allocate(HEADER).put(header.duplicate()).flip();
         copy.putInt(CHECKSUM_AT, 0);

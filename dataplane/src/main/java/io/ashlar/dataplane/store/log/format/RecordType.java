@@ -2,31 +2,37 @@ package io.ashlar.dataplane.store.log.format;
 
 import java.util.Optional;
 
-/** What a record of the log is. Numbers are stable and never reused. */
+/** The type of a log record. The numbers are part of the disk format, and are never reused. */
 public enum RecordType {
-    /** A change with new content. Body: CRC32C of each block. */
+    /** A change with new data. The body has the CRC32C of each block. */
     WRITE(1),
-    /** A change to zeros; flag TRIM gives the space back. No body, no payload. */
+    /** A change to zeros, or to a hole if the trim flag is set. It has no body or payload. */
     ZERO(2),
-    /** Blocks of a page as another mirror holds them. Body: {@link BlockEntry} each. */
+    /** Blocks of one page, copied by a resync. The body has one {@link BlockEntry} per version. */
     COPY(3),
-    /** A resync starts. Body: the stale blocks, see {@link StaleBody}. */
+    /**
+     * The start of a resync. The body has the stale blocks ({@link StaleBody}) and snapshot points.
+     */
     RESYNC(4),
-    /** A good copy of one block. Body: its CRC32C. */
+    /** A good copy of a damaged block. The body has its CRC32C. */
     REPAIR(5),
-    /** Blocks of a page moved by the cleaner. Body: {@link BlockEntry} each. */
+    /**
+     * Blocks of one page, moved by the cleaner. The body has one {@link BlockEntry} per version.
+     */
     RELOCATE(6),
-    /** A page of a mirror's map, for the checkpoint that is being made. Body: its CRC32C. */
+    /** A full map page, written by a checkpoint. The body has its CRC32C. */
     MAP_PAGE(7),
-    /** A change above the floor moved by the cleaner. Body as WRITE; without payload if zeros. */
+    /**
+     * A change above the floor, moved by the cleaner. Body and payload are those of the original.
+     */
     TAIL(8),
-    /** What changed of a page since it was stored whole: {@code MapPage.changes}. Body: CRC32C. */
+    /** The delta of a map page since its last full copy. The body has its CRC32C. */
     MAP_CHANGES(9),
-    /** A part of the index of a mirror's map: {@code MapIndex.toBytes}. Body: its CRC32C. */
+    /** A part of a map's index. The body has its CRC32C. */
     MAP_INDEX(10),
-    /** A snapshot: a change that changes no block. No body. */
+    /** A snapshot point. It takes a seq but changes no block, and has no body. */
     CUT(11),
-    /** Which snapshots a mirror keeps. Body: {@link SnapshotPointsBody}. */
+    /** The snapshots that a mirror retains. The body is a {@link SnapshotPointsBody}. */
     KEEP(12);
 
     private static final RecordType[] BY_NUMBER = new RecordType[13];
@@ -47,7 +53,7 @@ public enum RecordType {
         return number;
     }
 
-    /** Whether it says something of a map, and nothing of blocks. */
+    /** Returns whether the record stores map data rather than block data. */
     public boolean isOfMap() {
         return this == MAP_PAGE || this == MAP_CHANGES || this == MAP_INDEX;
     }

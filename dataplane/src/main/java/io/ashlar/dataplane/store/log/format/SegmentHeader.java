@@ -7,17 +7,18 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 
 /**
- * The first bytes of a segment, rewritten each time the segment is used anew.
+ * The header at the start of a segment. It is rewritten each time the segment is reused.
  *
- * @param device whose it is
- * @param index its place in the log file
- * @param generation running number of uses of segments over the device; from 1
- * @param previous generation of the segment that the log continues from; 0 for the first
- * @param previousEnd number at which the log leaves that segment; what follows there is void
- * @param salt random; every record in the segment repeats it
- * @param firstNumber number of its first record; above {@code previousEnd} only after damage was
- *     cut off
- * @param synced number through which the log was durable when the segment was begun
+ * @param device the device's id
+ * @param index the segment's index in the log file
+ * @param generation a device-wide counter of segment uses, starting at 1
+ * @param previous the generation of the preceding segment in the log, or 0 for the first
+ * @param previousEnd the record number at which the preceding segment ends; any later records in it
+ *     are invalid
+ * @param salt a random number that every record in the segment repeats
+ * @param firstNumber the number of the first record; it exceeds {@code previousEnd} only after
+ *     damaged records were discarded
+ * @param synced the highest record number that was durable when the segment was started
  */
 public record SegmentHeader(
         DeviceId device,
@@ -50,7 +51,7 @@ public record SegmentHeader(
         to.putInt(start + 12, Checksum.of(to.slice(start, BYTES)));
     }
 
-    /** Nothing if it was never used, is torn, or belongs to another device or place. */
+    /** Returns empty if the header is missing or torn, or belongs to another device or segment. */
     public static Optional<SegmentHeader> decode(ByteBuffer from, DeviceId device, int index) {
         ByteBuffer in = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN);
         in.put(from.duplicate().limit(from.position() + BYTES)).flip();

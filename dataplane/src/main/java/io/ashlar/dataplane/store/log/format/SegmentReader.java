@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 
-/** Reads records from a segment in ascending order, through a window. */
+/** Reads the records of one segment sequentially, through a buffer. */
 public final class SegmentReader {
 
     private static final int WINDOW = 256 << 10;
@@ -20,14 +20,14 @@ public final class SegmentReader {
             ByteBuffer.allocate(WINDOW).order(ByteOrder.LITTLE_ENDIAN).limit(0);
     private long windowAt;
 
-    /** Of the segment that ends at byte {@code end} and whose records carry {@code salt}. */
+    /** Creates a reader for the segment that ends at offset {@code end} and has this salt. */
     public SegmentReader(ByteSource log, long end, long salt) {
         this.log = log;
         this.end = end;
         this.salt = salt;
     }
 
-    /** The record that begins at {@code at}, if there is a whole one of this segment. */
+    /** Returns the record at an offset, if its header and body are intact and its salt matches. */
     public Optional<RecordFrame> record(long at) throws IOException {
         if (at + RecordFrame.HEADER > end) {
             return Optional.empty();
@@ -47,7 +47,7 @@ public final class SegmentReader {
         return n < body.length ? Optional.empty() : frame.get().withBody(header0, body);
     }
 
-    /** Whether the payload matches its checksums: one a block, or one for all of it. */
+    /** Returns whether the payload matches its checksums. */
     public boolean payloadIsIntact(RecordFrame frame, long at) throws IOException {
         if (frame.record().type().isOfMap()) {
             byte[] payload = new byte[frame.payloadBytes()];
@@ -84,7 +84,7 @@ public final class SegmentReader {
         return done;
     }
 
-    /** Up to {@code length} bytes from {@code at}; fewer only where the file ends. */
+    /** Returns {@code length} bytes from an offset, or fewer at the end of the file. */
     private ByteBuffer bytes(long at, int length) throws IOException {
         if (at < windowAt || at + length > windowAt + window.limit()) {
             fill(at, length);
@@ -93,7 +93,10 @@ public final class SegmentReader {
         return window.slice(offset, Math.min(length, window.limit() - offset));
     }
 
-    /** What cannot be read but is not asked for is no matter yet. */
+    /**
+     * If filling the buffer fails, reads only the requested bytes: the bad sector may lie beyond
+     * them.
+     */
     private void fill(long at, int length) throws IOException {
         windowAt = at;
         try {

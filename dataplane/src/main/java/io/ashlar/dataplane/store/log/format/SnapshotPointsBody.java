@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Snapshots of a mirror on disk: 24 bytes each, its id, the epoch and the seq of its place. */
+/** Encodes a list of snapshot points. Each takes 24 bytes: snapshot id, epoch and seq. */
 public final class SnapshotPointsBody {
 
     public static final int CUT_BYTES = 3 * Long.BYTES;

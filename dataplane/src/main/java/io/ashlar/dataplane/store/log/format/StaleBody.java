@@ -4,7 +4,7 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import java.nio.ByteBuffer;
 
-/** A set of blocks on disk: 40 bytes a page, its index (u32), zero (u32), 256 bits. */
+/** Encodes a set of blocks. Each page takes 40 bytes: its index (u32), zero (u32) and 256 bits. */
 public final class StaleBody {
 
     private static final int WORDS = Blocks.PER_PAGE / Long.SIZE;

@@ -5,14 +5,14 @@ import io.ashlar.common.id.DeviceId;
 import java.nio.ByteBuffer;
 
 /**
- * What a device is; written once, when it is formatted.
+ * A device's identity and geometry. It is written once, when the device is formatted.
  *
- * @param device its identity
- * @param cluster whose it is
- * @param capacity bytes of log that it may use; a multiple of {@code segmentBytes}
- * @param segmentBytes length of a segment
- * @param unit bytes that the disk writes as one: a batch begins on a multiple of it, so that a unit
- *     that was synced is never written again
+ * @param device the device's id
+ * @param cluster the cluster that it belongs to
+ * @param capacity the maximum size of the log in bytes, a multiple of {@code segmentBytes}
+ * @param segmentBytes the size of a segment
+ * @param unit the sector size that the disk writes atomically; batches start on a multiple of it,
+ *     so that a synced sector is never rewritten
  */
 public record Superblock(
         DeviceId device, ClusterId cluster, long capacity, int segmentBytes, int unit) {

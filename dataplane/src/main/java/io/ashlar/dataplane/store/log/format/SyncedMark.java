@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Through which record the log was synced and how long it then was. Written after each sync and not
- * synced itself: what it says was true once, and a lost or torn mark only says less.
+ * Records how far the log has been synced. It is written after each sync, but is not synced itself.
+ * A lost or torn mark is safe, because it only understates what is durable.
  *
- * @param through number of the last synced record; 0 if unknown
- * @param logBytes length of the log file then
+ * @param through the number of the last synced record, or 0 if unknown
+ * @param logBytes the length of the log file at that sync
  */
 public record SyncedMark(long through, long logBytes) {
 

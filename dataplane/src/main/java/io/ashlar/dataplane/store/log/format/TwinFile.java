@@ -13,12 +13,13 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small content kept in two files, {@code NAME-a} and {@code NAME-b}, replaced as a whole.
+ * A small value that is stored in two files, {@code NAME-a} and {@code NAME-b}, and replaced
+ * atomically.
  *
- * <p>Crash order: 1. write a; 2. sync a; 3. write b; 4. sync b. Before 2 is done b holds the old
- * content, after it a holds the new one; so a torn write never shows, and between replacements a
- * copy that rots is restored from the other. The copy with the higher generation counts. After a
- * crash between 2 and 4 only a may be whole: then b is first.
+ * <p>A replacement writes and syncs one copy, and then the other. A crash therefore always leaves
+ * an intact copy, old or new, and of two intact copies the higher generation wins. Normally a is
+ * written first. If a crash left a as the only newest copy, b is written first. A copy that is
+ * damaged later is repaired from the other.
  */
 public final class TwinFile implements AutoCloseable {
 
@@ -30,7 +31,7 @@ public final class TwinFile implements AutoCloseable {
     private final int magic;
     private final int version;
 
-    /** Of the content that is there. */
+    /** The format version of the current content. */
     private int found;
 
     private final DeviceFile[] copies;
@@ -38,10 +39,10 @@ public final class TwinFile implements AutoCloseable {
     private long generation;
     private long reserved;
 
-    /** Whether who wrote the newest copy may have ended before it was synced. */
+    /** Whether the process that wrote the newest copy may have died before syncing it. */
     private boolean maybeUnsynced;
 
-    /** Which copy surely holds the newest content: the other one is written first. */
+    /** The copy that is known to hold the newest content. The other copy is written first. */
     private int newest = 1;
 
     private TwinFile(String name, int magic, int version, DeviceFile[] copies, String place) {
@@ -53,7 +54,9 @@ public final class TwinFile implements AutoCloseable {
         this.place = place;
     }
 
-    /** Makes both files; their names are durable after {@link DeviceFiles#syncNames}. */
+    /**
+     * Creates both files. Their directory entries are durable after {@link DeviceFiles#syncNames}.
+     */
     public static TwinFile create(
             DeviceFiles files, String name, int magic, int version, byte[] body)
             throws IOException {
@@ -64,8 +67,8 @@ public final class TwinFile implements AutoCloseable {
     }
 
     /**
-     * Opens both files, whose content may be of {@code version} or an earlier one. A missing file
-     * is an error: nothing here ever deletes one.
+     * Opens both files, whose format may be {@code version} or older. A missing file is an error,
+     * because the store never deletes one.
      */
     public static TwinFile open(DeviceFiles files, String name, int magic, int version)
             throws IOException {
@@ -87,7 +90,7 @@ public final class TwinFile implements AutoCloseable {
         return new TwinFile(name, magic, version, copies, files.place());
     }
 
-    /** The newest content that is whole. */
+    /** Returns the newest intact content. */
     public ByteBuffer read() throws IOException {
         Optional<Copy> a = copy(copies[0]);
         Optional<Copy> b = copy(copies[1]);
@@ -99,19 +102,19 @@ public final class TwinFile implements AutoCloseable {
         return copy.body.duplicate().order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Of the content that was read, or written since. */
+    /** Returns the format version of the content that was last read or written. */
     public int version() {
         return found;
     }
 
-    /** Whether both copies are whole and alike. */
+    /** Returns whether both copies are intact and have the same generation. */
     public boolean agrees() throws IOException {
         Optional<Copy> a = copy(copies[0]);
         Optional<Copy> b = copy(copies[1]);
         return a.isPresent() && b.isPresent() && a.get().generation == b.get().generation;
     }
 
-    /** Makes both copies whole and alike again from the newest; whether that was needed. */
+    /** Rewrites both copies from the newest one if they disagree. Returns whether it did. */
     public boolean repair() throws IOException {
         if (agrees()) {
             return false;
@@ -128,7 +131,7 @@ public final class TwinFile implements AutoCloseable {
         return name;
     }
 
-    /** Replaces the content, durably, by one of this version. */
+    /** Durably replaces the content and its format version. */
     public void replace(byte[] body, int ofVersion) throws IOException {
         found = ofVersion;
         write(body);
@@ -150,12 +153,12 @@ public final class TwinFile implements AutoCloseable {
         }
     }
 
-    /** Space to grow into: on a full file system the device goes on, and so does its content. */
+    /** Preallocates space for growth, so that updates still succeed on a full file system. */
     private void reserveFor(long length) throws IOException {
         if (length > reserved / 2) {
             reserved = Math.max(MIN_RESERVED, 4 * length);
             for (DeviceFile copy : copies) {
-                boolean _ = copy.reserve(0, reserved); // if not, the write finds out
+                boolean _ = copy.reserve(0, reserved); // best effort
             }
         }
     }
@@ -174,7 +177,7 @@ public final class TwinFile implements AutoCloseable {
         return (int) crc.getValue();
     }
 
-    /** What the disk cannot read is no whole copy: the other one may be. */
+    /** Reads one copy. A read error counts as damage, because the other copy may be intact. */
     private Optional<Copy> copy(DeviceFile file) throws IOException {
         ByteSource readable = file.legible();
         ByteBuffer header = ByteBuffer.allocate(HEADER).order(ByteOrder.LITTLE_ENDIAN);

@@ -26,21 +26,23 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * Empties segments: what is still needed of one is appended anew, and the next checkpoint frees it.
- * Goes record by record, so that it can be given a little time between requests.
+ * The log's garbage collector. It appends the live data of a victim segment to the log again, and
+ * the next checkpoint frees the segment. It works record by record on the device thread, between
+ * requests.
  *
- * <p>Needed are the blocks that a map points to, whole records of changes above a mirror's floor,
- * and pages of maps. Cost and benefit as in Rosenblum and Ousterhout, The Design and Implementation
- * of a Log-Structured File System, section 3.5: free space gained times age over bytes moved.
+ * <p>Live data consists of the blocks that a map points to, the complete records of changes above a
+ * mirror's floor, and stored map pages. Victims are chosen by the cost-benefit policy of Rosenblum
+ * and Ousterhout, The Design and Implementation of a Log-Structured File System, section 3.5: the
+ * space gained, times the age, divided by the bytes moved.
  */
 public final class Cleaner {
 
     private static final long RECORD_COST = 512;
 
-    /** A read of the disk takes as long as so many bytes: 0.1 ms. */
+    /** The budget charged for loading a map page, which takes about 0.1 ms. */
     private static final long FETCH_COST = 64 << 10;
 
-    /** What is left of a segment and less than this is not worth a record of its own. */
+    /** A record is split to fill the current segment only if at least this much of it remains. */
     private static final long MIN_SPLIT_BYTES = 64 << 10;
 
     private final Device device;
@@ -70,7 +72,7 @@ public final class Cleaner {
         this.appender = appender;
     }
 
-    /** Bytes of blocks that were appended anew since the device was opened. */
+    /** Returns the bytes of block data moved since the device was opened. */
     long movedBytes() {
         return movedBytes;
     }
@@ -79,7 +81,7 @@ public final class Cleaner {
         return victim.isPresent();
     }
 
-    /** Whether a segment that is at most {@code full} in use waits to be emptied. */
+    /** Returns whether a segment with a utilization of at most {@code full} can be cleaned. */
     boolean mayPick(double full) {
         long now = tail.position().generation();
         for (int i = 0; i < device.segments.count(); i++) {
@@ -90,7 +92,10 @@ public final class Cleaner {
         return false;
     }
 
-    /** Picks the segment that is worth most, of those at most {@code full} in use. */
+    /**
+     * Starts on the best segment with a utilization of at most {@code full}; false if there is
+     * none.
+     */
     public boolean pick(double full) {
         long now = tail.position().generation();
         int best = -1;
@@ -108,7 +113,9 @@ public final class Cleaner {
         return best >= 0;
     }
 
-    /** The last segment from {@code first} on that waits to be emptied, and is at most so full. */
+    /**
+     * Returns the highest cleanable segment from {@code first} on, within the utilization limit.
+     */
     OptionalInt last(int first, double full) {
         long now = tail.position().generation();
         return IntStream.iterate(device.segments.count() - 1, i -> i >= first, i -> i - 1)
@@ -116,7 +123,7 @@ public final class Cleaner {
                 .findFirst();
     }
 
-    /** Begins to empty a segment. */
+    /** Starts cleaning a segment. */
     void begin(int segment) {
         long start = device.segments.start(segment);
         SegmentReader reader =
@@ -136,15 +143,14 @@ public final class Cleaner {
         return (1 - used) * age / (1 + used);
     }
 
-    /**
-     * Moves about {@code budget} bytes, fewer where maps have to be read; ends the segment when its
-     * last record is done.
-     */
+    /** Moves about {@code budget} bytes, or fewer if map pages must be loaded. */
     public void step(long budget) throws IOException {
         step(budget, Long.MAX_VALUE);
     }
 
-    /** The same, and passes over about {@code distance} bytes at most: dead ones are read, too. */
+    /**
+     * Like {@link #step(long)}, but also scans at most about {@code distance} bytes, live or dead.
+     */
     void step(long budget, long distance) throws IOException {
         long left = budget;
         long passed = 0;
@@ -152,7 +158,8 @@ public final class Cleaner {
             Victim v = victim.get();
             Optional<RecordFrame> frame = v.reader.record(v.at);
             if (frame.isEmpty()) {
-                // The end, or damage: then what lies behind stays, and so does the segment.
+                // End of the segment, or a damaged record. Live data behind damage stays where it
+                // is, and keeps the segment in use.
                 device.segments.cleaned(v.segment, v.generation);
                 victim = Optional.empty();
                 return;
@@ -187,7 +194,7 @@ public final class Cleaner {
         return moveBlocks(mirror, record, payloadAt);
     }
 
-    /** What a map or its index still finds here the next checkpoint stores elsewhere. */
+    /** If the map still refers to this record, makes the next checkpoint store a new copy. */
     private void markForRewrite(BlockMap map, LogRecord record, long payloadAt) {
         int number = (int) record.first();
         if (record.type() == RecordType.MAP_INDEX) {
@@ -260,9 +267,9 @@ public final class Cleaner {
     }
 
     /**
-     * Moves those of {@code blocks[from..to)}, all of one page, that a map still finds here. In two
-     * records where one does not fit into what is left of a segment: in small segments long records
-     * would else leave as much unused as cleaning gains.
+     * Moves the live blocks among {@code blocks[from..to)}, which belong to one page. The record is
+     * split if it does not fit into the current segment. Otherwise long records could waste as much
+     * of a small segment as cleaning gains.
      */
     private long movePage(
             MirrorState mirror, int pageIndex, long[] blocks, int from, int to, long payloadAt)
@@ -280,13 +287,13 @@ public final class Cleaner {
                 continue;
             }
             if (device.readable.read(ByteBuffer.wrap(block), at) < Blocks.SIZE) {
-                continue; // stays where it is, and with it the segment: it may yet be read
+                continue; // keep the block and its segment: a later read may succeed
             }
             boolean whole = Checksum.ofBlock(block, 0) == page.checksum(index);
             if (fillsSegment(body.position(), payload.position())) {
                 moved += relocate(mirror, pageIndex, body, payload);
             }
-            // A damaged block is not moved: its place is noted as lost, so that reads say so.
+            // A damaged block is not moved. It is marked lost, so that reads report it.
             byte kind = whole ? BlockEntry.DATA : BlockEntry.LOST;
             new BlockEntry(index, kind, whole ? page.checksum(index) : 0, page.seq(index))
                     .write(body);

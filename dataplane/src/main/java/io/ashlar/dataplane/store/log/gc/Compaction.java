@@ -8,24 +8,26 @@ import java.util.OptionalInt;
 import java.util.function.IntSupplier;
 
 /**
- * Moves what is live to the front of the log, so that its end can be cut off ({@link LogShrinker}).
- * It works while no client asks, and a run has a bounded number of rounds: it ends whatever the
- * segments hold.
+ * Moves live data to the front of the log file, so that {@link LogShrinker} can truncate it. It
+ * runs on the device thread while there are no client requests. A run has a bounded number of
+ * rounds, so it always terminates.
  */
 public final class Compaction {
 
-    /** A client's request waits for one step at most. */
+    /** The bytes moved in one step. A client request waits for at most one step. */
     private static final long STEP_BYTES = 128 << 10;
 
     private static final int STEPS_PER_SECOND = 256;
 
-    /** A segment may be emptied twice, each time with a checkpoint and a new place for the tail. */
+    /** A segment may be cleaned twice, each time with a checkpoint and a move of the log tail. */
     private static final int ROUNDS_PER_SEGMENT = 6;
 
-    /** The front has twice the room of what is live, so some of its segments are emptier. */
+    /**
+     * The front is twice the size of the live data, so some of its segments are below this limit.
+     */
     private static final double MAX_FRONT_UTILIZATION = 0.6;
 
-    /** What one segment holds may reach into two. */
+    /** The live data of one segment may span two destination segments. */
     private static final int FREE_IN_FRONT = 2;
 
     private static final int EMPTIED_PER_CHECKPOINT = 8;
@@ -35,10 +37,10 @@ public final class Compaction {
     private final SpacePolicy space;
     private final Cleaner cleaner;
 
-    /** Left of this run; 0 if there is none. */
+    /** The rounds left in this run, or 0 if no run is active. */
     private long rounds;
 
-    /** Left of this second. */
+    /** The steps left in the current second. */
     private int steps;
 
     Compaction(Segments segments, LogTail tail, SpacePolicy space, Cleaner cleaner) {
@@ -56,28 +58,28 @@ public final class Compaction {
         return rounds > 0;
     }
 
-    /** Another second begins. */
+    /** Grants the steps for another second. */
     void resume() {
         steps = STEPS_PER_SECOND;
     }
 
-    /** A client asks: the rest of this second is its. */
+    /** Yields to client requests for the rest of the current second. */
     public void pause() {
         steps = 0;
     }
 
     /**
-     * Whether {@link #step} has something to do; while space is short the cleaner has other work.
+     * Returns whether {@link #step} has work. When space is short, normal cleaning has priority.
      */
     boolean busy() {
         return running() && steps > 0 && !space.isShort();
     }
 
     /**
-     * Does a little, while no checkpoint runs.
+     * Does one step. No checkpoint may be running.
      *
-     * @param freeable how many segments a checkpoint would free
-     * @return whether one is to begin
+     * @param freeable supplies the number of segments that a checkpoint would free
+     * @return whether the caller should start a checkpoint
      */
     boolean step(IntSupplier freeable) throws IOException {
         steps--;

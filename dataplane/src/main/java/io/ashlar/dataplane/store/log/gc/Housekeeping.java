@@ -11,36 +11,33 @@ import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import java.io.IOException;
 
 /**
- * When to checkpoint and when to clean. Runs a little after each batch of requests; while there is
- * space enough it does no more than a checkpoint now and then.
+ * Schedules checkpoints, garbage collection, and the reclaiming of dropped mirrors and deleted
+ * snapshots. It does one step on the device thread after each batch of requests. The cleaner runs
+ * only when free segments are short, or for compaction.
  */
 public final class Housekeeping {
 
     private static final int PAGES_PER_STEP = 64;
 
-    /** Each of its blocks is looked at, and changes wait for that: about 0.1 ms. */
+    /** Pruning a page examines each block, and delays writes by about 0.1 ms. */
     private static final int PRUNED_PAGES_PER_STEP = 1;
 
     private static final long CLEAN_BYTES_PER_STEP = 512 << 10;
     private static final long CLEAN_BYTES_WHEN_SHORT = 4 << 20;
 
-    /** Segments fuller than this are left alone: emptying one gains less than it costs. */
+    /** Fuller segments are not cleaned, because that would cost more than it gains. */
     private static final double MAX_UTILIZATION = 0.85;
 
-    /** The same while requests wait. */
+    /** The limit while requests wait for space. */
     private static final double MAX_UTILIZATION_WHEN_BLOCKED = 0.97;
 
-    /**
-     * A checkpoint that only recycles comes after this part of the usual distance, at the earliest.
-     */
+    /** An early checkpoint comes after at least an eighth of the normal interval. */
     private static final int MIN_INTERVAL_DIVISOR = 8;
 
-    /** It stores no more than this part of what was written since the last. */
+    /** An early checkpoint may store at most 1/64 of the bytes written since the last one. */
     private static final int MAX_COST_DIVISOR = 64;
 
-    /**
-     * The cleaner gives up after so many passes over the device without a change of its content.
-     */
+    /** The cleaner stops after this many passes over the device without a new record. */
     private static final int MAX_PASSES = 2;
 
     private final Device device;
@@ -55,7 +52,7 @@ public final class Housekeeping {
     private int cleared;
     private long logBytes;
 
-    /** Segments that the cleaner has begun since a request last changed what is live. */
+    /** The number of victims picked since a request last changed the live data. */
     private long picked;
 
     private long progressAtCheckpoint;
@@ -82,25 +79,25 @@ public final class Housekeeping {
         return compaction;
     }
 
-    /** Bytes that cleaning has appended anew. */
+    /** Returns the bytes that the cleaner has moved. */
     public long cleanedBytes() {
         return cleaner.movedBytes();
     }
 
-    /** A request was appended: cleaning may gain space again. */
+    /** Called after a request was appended, because cleaning may then gain space again. */
     public void appended() {
         picked = 0;
     }
 
     /**
-     * A change above the floor is moved as a whole. Long ones leave as much of a small segment
-     * unused after the move as before it, so the cleaner would move them for ever.
+     * Detects a livelock. A change above the floor is moved as a whole record, and a long one
+     * wastes as much of a small segment after the move as before.
      */
     private boolean cleaningIsFutile() {
         return picked >= (long) MAX_PASSES * device.segments.count();
     }
 
-    /** Gives up the blocks of a dropped mirror, a little with each step. */
+    /** Schedules reclaiming the blocks of a dropped mirror's map. */
     public void clear(BlockMap map) {
         device.dropped.add(map);
         picked = 0;
@@ -119,7 +116,7 @@ public final class Housekeeping {
         }
     }
 
-    /** Gives up what snapshots needed that are gone. */
+    /** Frees some old versions that only deleted snapshots needed. */
     private void pruneSome() {
         if (!device.needingPrune.isEmpty() && !checkpoint.storing()) {
             if (device.needingPrune.getFirst().prune(PRUNED_PAGES_PER_STEP)) {
@@ -128,12 +125,12 @@ public final class Housekeeping {
         }
     }
 
-    /** Whether space comes back that nothing needs any more. */
+    /** Returns whether space of dropped mirrors or deleted snapshots is being reclaimed. */
     public boolean reclaiming() {
         return !device.dropped.isEmpty() || !device.needingPrune.isEmpty();
     }
 
-    /** Whether {@link #step} has something to do now. */
+    /** Returns whether {@link #step} has work now. */
     public boolean busy() {
         return reclaiming()
                 || checkpoint.storing()
@@ -145,7 +142,7 @@ public final class Housekeeping {
         return compaction.busy() && !checkpoint.running();
     }
 
-    /** Whether space may yet be gained without anybody dropping or trimming anything. */
+    /** Returns whether background work can still free space, without a further delete or trim. */
     public boolean mayGain() {
         return reclaiming()
                 || checkpoint.running()
@@ -158,7 +155,7 @@ public final class Housekeeping {
                                         space.maxVictimUtilization())));
     }
 
-    /** Differs when a checkpoint may free something that the one before could not. */
+    /** Returns a counter that changes when a checkpoint may free more than the previous one. */
     private long progress() {
         return appender.changes() + tail.position().generation();
     }
@@ -172,10 +169,10 @@ public final class Housekeeping {
     }
 
     /**
-     * Does a little.
+     * Does one step.
      *
-     * @param written bytes that went to the log since the last time
-     * @param needed whether requests wait for space
+     * @param written the bytes written to the log since the previous step
+     * @param needed whether requests are waiting for space
      */
     public void step(long written, boolean needed) throws IOException {
         logBytes += written;
@@ -199,9 +196,10 @@ public final class Housekeeping {
     }
 
     /**
-     * Whether a checkpoint would free a segment at little cost. The page cache still has that one's
-     * memory, and writing there costs a third of writing to new memory. Maps that lie there are no
-     * obstacle: they name blocks beside them, and move when those are overwritten.
+     * Returns whether an early checkpoint would free a segment cheaply. That segment's pages are
+     * still in the page cache, and overwriting them costs a third as much as allocating new pages.
+     * Map pages in the segment do not prevent this: they describe nearby blocks, and move when
+     * those are overwritten.
      */
     private boolean recycles() {
         long cost = (long) device.cache.dirty() * Blocks.SIZE;
@@ -229,7 +227,10 @@ public final class Housekeeping {
         }
     }
 
-    /** Never so much that the cleaner fills more than one segment before space is looked at. */
+    /**
+     * Limits a step, so that the cleaner fills at most one segment before free space is checked
+     * again.
+     */
     private long budget() {
         long bytes = space.isVeryShort() ? CLEAN_BYTES_WHEN_SHORT : CLEAN_BYTES_PER_STEP;
         return Math.min(bytes, device.segments.segmentBytes() / 4);

@@ -10,19 +10,20 @@ import io.ashlar.dataplane.store.log.write.SpaceReservation;
 import java.io.IOException;
 
 /**
- * Gives the file system back what the log has not needed for long, by cutting its end off. What is
- * set aside ahead of the log stays, so a file system that fills up meanwhile fails no write (P8).
+ * Returns unused space to the file system by truncating the log, after it has been too long for two
+ * minutes. The preallocated segments stay, so a file system that fills up meanwhile cannot fail a
+ * write (protocol.md, P8). Runs on the device thread.
  */
 public final class LogShrinker {
 
-    /** Segments that are used again are faster than new ones: none is given up in haste. */
+    /** The delay before shrinking. Reusing a segment is faster than allocating a new one. */
     public static final int DELAY_SECONDS = 120;
 
-    /** Writes wait while the kernel drops what it has cached of them. */
+    /** Limits the truncation rate, because writes wait while the kernel drops the cached pages. */
     private static final int SEGMENTS_PER_SECOND = 2;
 
     /**
-     * A second in which clients write more begins the patience anew: a busy device is left alone.
+     * More client writes than this in one second restart the delay, so a busy device never shrinks.
      */
     public static final long BUSY_BYTES = 1 << 20;
 
@@ -33,15 +34,16 @@ public final class LogShrinker {
     private final Durability durability;
     private final Compaction compaction;
 
-    /** For how long the log has been too long, up to the patience. */
+    /** The number of seconds for which the log has been too long, up to the delay. */
     private int seconds;
 
     /**
-     * How far behind the front the last compaction left something; that is no reason for another.
+     * How far beyond the front the last compaction left data. That alone does not start another
+     * run.
      */
     private int stuck;
 
-    /** By clients, in this second. */
+    /** The bytes that clients have written in the current second. */
     private long written;
 
     public LogShrinker(
@@ -59,12 +61,12 @@ public final class LogShrinker {
         this.compaction = compaction;
     }
 
-    /** A mirror was given so many bytes. */
+    /** Counts bytes written to a mirror. */
     public void written(int bytes) {
         written += bytes;
     }
 
-    /** A second has passed. */
+    /** Called once a second. */
     public void tick() throws IOException {
         seconds = written > BUSY_BYTES ? 0 : seconds;
         written = 0;
@@ -97,8 +99,8 @@ public final class LogShrinker {
     }
 
     /**
-     * Crash order: 1. the mark allows the shorter log, durably; 2. the log is cut. No sync is under
-     * way that would write the old length into the mark again.
+     * Durably lowers the length in the synced mark first, and then truncates the log. No sync may
+     * be in flight, because it would write the old length into the mark again.
      */
     private void truncateTo(int count) throws IOException {
         long bytes = device.segments.start(count);

@@ -14,8 +14,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of some blocks of one mirror as its map had them at one moment. The segments that they lie
- * in stay pinned until the read is done.
+ * One read of blocks from the log. It captures their offsets and checksums from the map, then reads
+ * and verifies them, possibly on another thread. The caller must pin the segments, or check
+ * afterwards that they were not reused.
  */
 public final class BlockRead {
 
@@ -26,7 +27,7 @@ public final class BlockRead {
     private byte @Nullable [] bytes;
     private final boolean[] bad;
 
-    /** For {@code count} blocks, all zeros until told otherwise. */
+    /** Creates a read of {@code count} blocks. Blocks that are not added read as zeros. */
     public BlockRead(ByteSource log, int count) {
         this.log = log;
         this.at = new long[count];
@@ -36,7 +37,7 @@ public final class BlockRead {
         this.bad = new boolean[count];
     }
 
-    /** Block {@code i} is what {@code page} says at {@code index}. */
+    /** Makes block {@code i} of this read the version at {@code index} in {@code page}. */
     public void add(int i, MapPage page, int index) {
         seqs[i] = page.seq(index);
         byte kind = page.kind(index);
@@ -47,17 +48,17 @@ public final class BlockRead {
         }
     }
 
-    /** Locations in the log, 0 for a block without bytes. */
+    /** Returns the blocks' log offsets, with 0 for a block without data. */
     public long[] locations() {
         return at;
     }
 
-    /** How many bytes those with a location have. */
+    /** Returns the number of bytes to read from the log. */
     long dataBytes() {
         return Arrays.stream(at).filter(place -> place != 0).count() << Blocks.SHIFT;
     }
 
-    /** Reads, as few times as the blocks lie together, and verifies. */
+    /** Reads and verifies the blocks, with one read for each contiguous run. */
     public void run() throws IOException {
         int n;
         for (int i = 0; i < at.length; i += n) {
@@ -68,7 +69,7 @@ public final class BlockRead {
         }
     }
 
-    /** How many blocks from this one on lie together. */
+    /** Returns the length of the run of blocks that are contiguous in the log. */
     private int contiguousBlocks(int first) {
         int n = 1;
         while (at[first] != 0
@@ -79,7 +80,7 @@ public final class BlockRead {
         return n;
     }
 
-    /** Reads and verifies if the page cache has all of it, and asks nothing of the disk. */
+    /** Reads and verifies the blocks from the page cache. Returns false if any is not cached. */
     boolean runCached(CachedBytes cache) {
         int n;
         for (int i = 0; i < at.length; i += n) {
@@ -91,7 +92,7 @@ public final class BlockRead {
         return true;
     }
 
-    /** The same, but has the disk fetch what is not there. */
+    /** Like {@link #runCached}, but starts fetching the blocks that are not cached. */
     boolean fetch(CachedBytes cache) {
         boolean there = true;
         int n;
@@ -103,9 +104,9 @@ public final class BlockRead {
     }
 
     /**
-     * Verifies before it copies, while the processor has the bytes at hand. All in one piece are
-     * copied into an array that is made by copying, for that one is not first filled with zeros:
-     * either costs a good part of such a read.
+     * Verifies before copying, while the data is in the CPU cache. A read with a single run uses
+     * {@code Arrays.copyOf}, which avoids zeroing the new array. Both save a significant part of
+     * the cost of a cached read.
      */
     private CachedBytes.Sink sink(int first, int count) {
         return found -> {
@@ -131,17 +132,17 @@ public final class BlockRead {
                 bad[i] = Checksum.ofBlock(bytes, i << Blocks.SHIFT) != checksums[i];
             }
             if (i < end) {
-                bad[i++] = true; // what lies behind one that cannot be read may be good
+                bad[i++] = true; // skip the unreadable block; later ones may be good
             }
         }
     }
 
-    /** Only the verdicts are wanted: lets go of the bytes. */
+    /** Discards the data, and keeps only the verification results. */
     void releaseBytes() {
         bytes = null;
     }
 
-    /** Whether the bytes of all blocks match. */
+    /** Returns whether no block is lost or has failed verification. */
     boolean allValid() {
         for (boolean one : bad) {
             if (one) {
@@ -151,7 +152,7 @@ public final class BlockRead {
         return true;
     }
 
-    /** The indexes of the blocks whose bytes do not match. */
+    /** Returns the indexes of the blocks that are lost or have failed verification. */
     public int[] bad() {
         int[] found = new int[bad.length];
         int n = 0;
@@ -167,7 +168,7 @@ public final class BlockRead {
         return bad[i];
     }
 
-    /** The blocks whose bytes match. */
+    /** Returns the valid blocks only. */
     Payload good() {
         if (allValid()) {
             return new Payload(bytes(), checksums);

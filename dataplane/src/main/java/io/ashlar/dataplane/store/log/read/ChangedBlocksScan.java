@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Lists the blocks of a mirror that hold a change above a seq. Changes that are appended meanwhile
- * may be among them or not: who asks sends them on anyway.
+ * Lists the blocks of a mirror whose seq is above a given one. Changes appended during the scan may
+ * or may not be included; the coordinator forwards those to the resync target anyway.
  */
 public final class ChangedBlocksScan implements IncrementalJobs.Job {
 

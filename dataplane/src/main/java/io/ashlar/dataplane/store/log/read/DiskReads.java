@@ -12,36 +12,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads for which the disk is needed. One thread, the leader, has the disk fetch what all of them
- * want, and only then waits for one after the other: many are under way, and no thread has to be
- * woken for each. It answers before it waits, all at once that are there by then. Should one take
- * long, the guard, who looks now and then while others wait behind it, makes another thread the
- * leader, so that a place that the disk reads again and again delays no other read for long.
+ * Runs the fast-path reads that missed the page cache.
+ *
+ * <p>One thread, the leader, starts readahead for all queued reads and then waits for them in turn.
+ * That keeps many reads in flight without waking a thread for each. Before it blocks, it answers
+ * all reads that have completed.
+ *
+ * <p>A watchdog thread starts a new leader if one read stalls while others wait. A sector that the
+ * disk keeps retrying therefore delays other reads only briefly.
  */
 public final class DiskReads implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskReads.class);
 
-    /** A leader that waits longer than this for one read, while others wait, is replaced. */
+    /** A leader that is blocked on one read for this long, while others wait, is replaced. */
     private static final long STALL_NANOS = 5_000_000;
 
     private static final int MAX_ANSWER_BATCH = 32;
     private static final long REPLACED = -1;
 
-    /** One read, carried out by one thread at a time. */
+    /** One read. Only one thread uses it at a time. */
     interface Read {
 
-        /** Has the disk fetch what is wanted; whether it is there already, and was read. */
+        /** Starts fetching the data. Returns true if it was cached and has been read. */
         boolean begin();
 
-        /** Waits for the disk and reads. */
+        /** Reads the data, blocking on the disk. */
         void finish();
 
-        /** Answers, after it was read. */
+        /** Delivers the result. */
         void answer();
     }
 
-    /** Wakes the leader. */
+    /** A no-op that wakes the leader. */
     private static final Read NOTHING =
             new Read() {
                 @Override
@@ -67,7 +70,7 @@ public final class DiskReads implements AutoCloseable {
     private volatile Leader leader = new Leader();
     private volatile boolean closed;
 
-    /** With at most so many threads that wait for the disk. */
+    /** Creates an instance in which at most {@code maxThreads} threads block on the disk. */
     public DiskReads(String name, int maxThreads) {
         this.name = name;
         this.maxThreads = maxThreads;
@@ -79,7 +82,7 @@ public final class DiskReads implements AutoCloseable {
         watchdog.start();
     }
 
-    /** Takes a read; from any thread. */
+    /** Submits a read. Thread-safe. */
     void add(Read read) {
         boolean alone = outstanding.getAndIncrement() == 0;
         submitted.add(read);
@@ -89,7 +92,7 @@ public final class DiskReads implements AutoCloseable {
         }
     }
 
-    /** Whether some are not answered. */
+    /** Returns whether any read is unanswered. */
     boolean busy() {
         return outstanding.get() > 0;
     }
@@ -99,10 +102,10 @@ public final class DiskReads implements AutoCloseable {
         Thread.ofPlatform().name(name + "-" + leaders.getAndIncrement()).daemon().start(leader);
     }
 
-    /** Takes what comes until the device is closed, or it was replaced while it waited. */
+    /** Processes reads until the device is closed, or the watchdog replaces this leader. */
     private final class Leader implements Runnable {
 
-        /** Odd while it waits. Changed by itself, or by the guard who replaces it. */
+        /** Odd while the leader is blocked. The watchdog overwrites it to replace the leader. */
         private final AtomicLong turn = new AtomicLong();
 
         private final List<Read> read = new ArrayList<>();
@@ -116,7 +119,7 @@ public final class DiskReads implements AutoCloseable {
                     answer();
                     submitted.await(Long.MAX_VALUE);
                 } else if (one != null && begun.isEmpty() && submitted.isEmpty()) {
-                    leads = await(one); // nothing else can be done meanwhile
+                    leads = await(one); // the only read: skip the readahead
                 } else {
                     for (; one != null; one = submitted.poll()) {
                         begin(one);
@@ -149,7 +152,7 @@ public final class DiskReads implements AutoCloseable {
             }
         }
 
-        /** With the one that was begun first; whether this is still the leader. */
+        /** Completes the oldest started read. Returns whether this thread is still the leader. */
         private boolean finishOldest() {
             Read oldest = begun.poll();
             if (oldest == null) {
@@ -209,7 +212,7 @@ public final class DiskReads implements AutoCloseable {
         }
     }
 
-    /** When nothing is outstanding. */
+    /** Stops the threads. No read may be outstanding. */
     @Override
     public void close() {
         closed = true;

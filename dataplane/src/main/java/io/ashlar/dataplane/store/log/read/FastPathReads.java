@@ -21,32 +21,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Short reads that need not pass by the device's thread: looked up by whoever submits them,
- * answered on the spot from the page cache, else by {@link DiskReads}. What a submitting thread
- * does here never waits, neither for the disk nor for the device's thread. Whenever something is
- * not as it should be the read is left to the device's thread, which has the last word.
+ * Serves short reads without the device thread. The submitting thread looks up the blocks and
+ * answers from the page cache, or hands the read to {@link DiskReads} on a miss. It never blocks on
+ * the disk or the device thread. In any doubtful case, the read falls back to the device thread.
  *
- * <p>Why the bytes are those that the map named at some moment between question and answer:
+ * <p>A read returns the data that the map pointed to at some moment between request and reply, for
+ * these reasons:
  *
  * <ol>
- *   <li>Nothing submitted before is overtaken: changes of the same pages, of the whole mirror, its
- *       making and its end count in its {@link PendingChanges} until they are answered, and then
- *       they are in the map and in the file. Reads may overtake each other, syncs and the rest.
- *   <li>What was seen of the map belongs together, though pages come, go and change meanwhile: the
- *       {@code MapSeqLock} is even and the same before and after.
- *   <li>The bytes are in the file: {@code LogTail.maybeUnwritten} is asked after the map, and turns
- *       true before the map names a place and false after the write. That matters for what the
- *       cleaner moves and other mirrors append.
- *   <li>They are still there: a segment that is used again has another generation before the first
- *       byte of it is written. It is compared with that of the look-up after the bytes were read.
- *       So no segment is pinned, and one that is read does not keep the cleaner waiting.
- *   <li>The device has not failed when the look-up begins, and is not closed before its end: who
- *       closes forbids it first, then waits until every lane is empty and the disk's reads are
- *       done.
+ *   <li>It overtakes no earlier change. {@link PendingChanges} counts changes to the same pages or
+ *       the entire mirror, including creation and deletion, until they are answered. By then they
+ *       are in the map and the file. Reads may overtake other reads, syncs and the remaining
+ *       requests.
+ *   <li>Its view of the map is consistent, because {@link MapSeqLock} validates it.
+ *   <li>The data is in the file. {@code LogTail.maybeUnwritten} is checked after the lookup. It
+ *       becomes true before a map points to an offset, and false after the write. This covers
+ *       blocks that the cleaner is moving.
+ *   <li>The data has not been overwritten. A reused segment gets a new generation before its first
+ *       write, and the generation is compared again after the read. Reads therefore need not pin
+ *       segments, and never delay the cleaner.
+ *   <li>The device had not failed when the lookup began, and stays open until the read ends.
+ *       Closing first refuses new reads, and then waits for all readers and disk reads.
  * </ol>
  *
- * <p>All of it holds without the checksum, which is verified nevertheless (P10). A block that does
- * not match it, and one whose bytes are known to be lost, is for the device's thread to judge.
+ * <p>This argument does not rely on checksums, but they are still verified (protocol.md, P10). The
+ * device thread handles mismatches and lost blocks.
  */
 public final class FastPathReads implements AutoCloseable {
 
@@ -60,7 +59,7 @@ public final class FastPathReads implements AutoCloseable {
     private final @Nullable CachedBytes cache;
     private volatile boolean closed;
 
-    /** Takes reads that cannot be answered here. */
+    /** Receives the reads that must be repeated on the device thread. */
     public interface Fallback {
         void read(MirrorId mirror, StoreRequest.Read request, Consumer<StoreAnswer> reply);
     }
@@ -79,7 +78,10 @@ public final class FastPathReads implements AutoCloseable {
         this.cache = device.cached;
     }
 
-    /** Takes a read, from any thread; false if it is for the device's thread. */
+    /**
+     * Tries to serve a read. Returns false if the caller must submit it to the device thread.
+     * Thread-safe.
+     */
     public boolean take(MirrorId id, StoreRequest.Read request, Consumer<StoreAnswer> reply) {
         PendingChanges pending = device.pendingByMirror.known(id);
         if (cache == null || pending == null || request.range().count() > MAX_BLOCKS) {
@@ -99,8 +101,7 @@ public final class FastPathReads implements AutoCloseable {
         if (lookup == null || !lookup.isValid()) {
             return false;
         }
-        reply.accept(
-                lookup.answer()); // outside the lane: it may do anything, close the device even
+        reply.accept(lookup.answer()); // after leave(): the reply may close the device
         return true;
     }
 
@@ -125,7 +126,7 @@ public final class FastPathReads implements AutoCloseable {
             generations[i] = device.segments.generationAt(read.locations()[i]);
         }
         if (!read.allValid() || !device.stamp.validate(stamp) || pending.mirror() != mirror) {
-            return null; // one that is dropped loses its blocks before anybody hears of it
+            return null; // a dropped mirror loses its blocks before the drop is answered
         }
         for (long at : read.locations()) {
             if (at != 0 && tail.maybeUnwritten(at)) {
@@ -135,7 +136,7 @@ public final class FastPathReads implements AutoCloseable {
         return new Lookup(read, generations);
     }
 
-    /** What the map said, and of which use of its segments. */
+    /** The result of a map lookup, with the generation of each block's segment at that time. */
     private final class Lookup {
 
         private final BlockRead read;
@@ -146,7 +147,7 @@ public final class FastPathReads implements AutoCloseable {
             this.generations = generations;
         }
 
-        /** Whether the bytes that were read since are the right ones. */
+        /** Returns whether the data read since the lookup is valid. */
         boolean isValid() {
             VarHandle.loadLoadFence();
             for (int i = 0; i < generations.length; i++) {
@@ -162,7 +163,7 @@ public final class FastPathReads implements AutoCloseable {
         }
     }
 
-    /** A read some of whose bytes the disk has to fetch. */
+    /** A read that missed the page cache. */
     private final class DiskRead implements DiskReads.Read {
 
         private final MirrorId id;
@@ -194,7 +195,7 @@ public final class FastPathReads implements AutoCloseable {
                 lookup.read.run();
                 readable = true;
             } catch (IOException e) {
-                // the device's thread reads it again, and judges
+                // The device thread repeats the read, and reports any error.
             }
         }
 
@@ -208,22 +209,22 @@ public final class FastPathReads implements AutoCloseable {
         }
     }
 
-    /** Whether reads that were taken are not answered. */
+    /** Returns whether disk reads are in flight. */
     public boolean busy() {
         return disk.busy();
     }
 
-    /** Takes no more. */
+    /** Refuses all further reads. */
     public void refuse() {
         closed = true;
     }
 
-    /** After {@link #refuse}: when this returns nobody looks any more, but the disk may be busy. */
+    /** After {@link #refuse}, waits for all lookups to end. Disk reads may still be in flight. */
     public void awaitLast() {
         device.pendingByMirror.awaitEmpty();
     }
 
-    /** When nothing is under way any more. */
+    /** Stops the read threads. No read may be in flight. */
     @Override
     public void close() {
         disk.close();

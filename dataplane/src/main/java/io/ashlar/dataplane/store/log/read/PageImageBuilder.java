@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What an image of some blocks of a page is to have, looked up on the device's thread: the first of
- * them whose versions with bytes are no more than a page has blocks, but one at least.
+ * Builds a {@link PageImage} for a resync. It looks up the block versions on the device thread. The
+ * image takes as many of the requested blocks as fit into 256 versions with data, but at least one
+ * block.
  *
- * <p>An old version that cannot be read is in the image as lost: the block itself is worth copying.
+ * <p>An unreadable old version is included as lost, because the current version is still worth
+ * copying.
  */
 final class PageImageBuilder {
 
@@ -26,10 +28,10 @@ final class PageImageBuilder {
     private int reads;
 
     /**
-     * A version of a block: what a page of a map says of it now.
+     * One version of a block, as found in a map page.
      *
      * @param old whether only snapshots need it
-     * @param read which block of the read it is, or {@link #NOT_READ}
+     * @param read its index in the {@link BlockRead}, or {@link #NOT_READ}
      */
     private record Version(int index, MapPage from, byte kind, long seq, boolean old, int read) {}
 
@@ -87,7 +89,7 @@ final class PageImageBuilder {
         return read;
     }
 
-    /** The image, or which blocks cannot be read as they are now. */
+    /** Returns the image, or {@code Corrupt} if the current version of a block is damaged. */
     StoreAnswer answer(BlockRead read) {
         List<Version> bad =
                 versions.stream()

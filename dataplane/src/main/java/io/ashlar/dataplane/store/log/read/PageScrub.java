@@ -20,11 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads from the disk itself what a page of a mirror's maps points to, and the page of each as the
- * last checkpoint stored it. A bad block is what it answers; of a bad page memory has the original,
- * so it is stored anew by the next checkpoint. A bad version that only snapshots need is no bad
- * block: it is logged, and who reads it asks another mirror. Made and ended on the device's thread,
- * after all that was appended is in the file.
+ * Scrubs one page of a mirror in all its maps. It reads the blocks, the stored map pages and the
+ * index part from the disk, bypassing the page cache.
+ *
+ * <p>Damaged current blocks are reported in the reply. A damaged map page or index part is
+ * rewritten from memory by the next checkpoint. A damaged old version is only logged, and its
+ * readers fall back to another mirror.
+ *
+ * <p>The task is created and completed on the device thread. The log tail must be flushed first.
  */
 final class PageScrub implements IoTask {
 
@@ -36,10 +39,10 @@ final class PageScrub implements IoTask {
     private final Consumer<StoreAnswer> reply;
     private final ByteSource disk;
 
-    /** The head first, then layers of old versions. */
+    /** One element per map: the head, then the layers of old versions. */
     private final List<Stored> stored;
 
-    /** What a page of one of the maps points to, and what lies in the log of it and its index. */
+    /** The blocks, stored map page and index part to verify for one map. */
     private final class Stored {
 
         private final BlockMap map;
@@ -57,7 +60,7 @@ final class PageScrub implements IoTask {
                 read.add(i, now, i);
             }
             this.whole = map.index().get(page);
-            // The first page of each part stands for it.
+            // An index part is verified together with its first page.
             this.part = page % MapIndex.PAGES == 0 ? part() : null;
             this.offsets =
                     new long[] {
@@ -119,7 +122,7 @@ final class PageScrub implements IoTask {
         this.stored = mirror.versions.maps().stream().map(Stored::new).toList();
     }
 
-    /** Whether there is anything to read. */
+    /** Returns whether there is anything to read. */
     boolean needsIo() {
         return stored.stream().anyMatch(Stored::needsIo);
     }

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
-/** Reads of blocks: looked up on the device's thread, carried out beside it. */
+/**
+ * The general read path. It looks up blocks on the device thread, pins their segments, and reads
+ * them in an {@link IoTask}.
+ */
 public final class Reads {
 
     private final Device device;
@@ -46,7 +49,7 @@ public final class Reads {
                 () -> new StoreAnswer.Blocks(new Payload(read.bytes(), read.checksums())));
     }
 
-    /** As a snapshot has them, which the mirror has. */
+    /** Reads blocks from a snapshot. The mirror must have that snapshot. */
     public void asOf(MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply)
             throws IOException {
         BlockRead read = new BlockRead(device.readable, range.count());
@@ -64,7 +67,7 @@ public final class Reads {
         start(read, () -> builder.answer(read), reply);
     }
 
-    /** A page of a mirror as the disk has it. */
+    /** Scrubs one page of a mirror, reading from the disk. */
     public void verify(MirrorState mirror, int page, Consumer<StoreAnswer> reply)
             throws IOException {
         tail.flush();
@@ -94,7 +97,7 @@ public final class Reads {
         }
     }
 
-    /** What {@code whole} says, or which blocks are bad. */
+    /** Returns the result of {@code ifValid}, or {@code Corrupt} if any block is damaged. */
     static StoreAnswer answer(
             BlockRead read, LongUnaryOperator blockOf, Supplier<StoreAnswer> ifValid) {
         int[] bad = read.bad();
@@ -120,7 +123,7 @@ public final class Reads {
             device.segments.pin(read.locations());
         }
 
-        /** Answers from where it ran: there is no need to pass by the device's thread first. */
+        /** Replies from the reading thread, which saves a handoff to the device thread. */
         @Override
         public void run() throws IOException {
             read.run();

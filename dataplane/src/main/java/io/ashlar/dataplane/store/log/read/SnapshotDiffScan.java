@@ -13,9 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Tells of which kind the blocks of a range are that changed after some seq, as a snapshot has
- * them. Only maps are read, and of pages in which nothing changed since then not even those: the
- * index tells.
+ * Returns the status of the blocks in a snapshot that changed after a given seq, for incremental
+ * backups and diffs. It reads only map pages, and uses the index to skip pages without a newer
+ * change.
  */
 public final class SnapshotDiffScan implements IncrementalJobs.Job {
 
@@ -30,9 +30,10 @@ public final class SnapshotDiffScan implements IncrementalJobs.Job {
     private int next;
 
     /**
-     * Of a range that lies in the mirror.
+     * Creates a scan of a range that lies within the mirror.
      *
-     * @param hasSnapshot whether the mirror still has what is asked for; if not it has refused
+     * @param hasSnapshot checks that the mirror still has the snapshot, and sends the error reply
+     *     if not
      */
     public SnapshotDiffScan(
             MirrorState mirror,
@@ -56,7 +57,7 @@ public final class SnapshotDiffScan implements IncrementalJobs.Job {
         if (!hasSnapshot.getAsBoolean()) {
             return true;
         }
-        // What replaced an old version is newer than it: a look at the newest is enough.
+        // The current version is the newest, so the head map shows which pages can have changed.
         next = mirror.map.forEachChanged(after, next, last + 1, pages, this::visit);
         if (next <= last) {
             return false;

@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads of a mirror's newest changes as they were appended, to roll another mirror forward. */
+/**
+ * Reads a mirror's recent changes in their original form, to roll another mirror forward in a
+ * takeover. Runs on the device thread.
+ */
 public final class TailReads {
 
     private final Device device;
@@ -28,7 +31,7 @@ public final class TailReads {
         this.device = device;
     }
 
-    /** All that is asked for lies in the file: the caller has flushed. */
+    /** Reads the requested changes. The caller must have flushed the log tail. */
     public StoreAnswer read(MirrorState mirror, StoreRequest.ReadTail request) throws IOException {
         if (request.from() < mirror.tail.first()) {
             return new StoreAnswer.Failed(

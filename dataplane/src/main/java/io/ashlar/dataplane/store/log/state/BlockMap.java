@@ -19,22 +19,26 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each block of a mirror is, and the seq of the change that it holds. Pages that were never
- * touched take no memory; pages that a checkpoint stored are loaded when they are first needed, and
- * may be let go again while they do not differ from what is stored.
+ * Maps each block of a mirror to its log offset, checksum and seq.
+ *
+ * <p>Pages that were never written take no memory. Pages that a checkpoint has stored are loaded on
+ * demand, and can be evicted while they are clean. Only the device thread may use a map, except for
+ * {@link #peek}.
  */
 public final class BlockMap {
 
-    /** With more than so many changed blocks a page is stored whole: it is read sooner then. */
+    /**
+     * A page with more changed blocks is stored in full instead of as a delta, which loads faster.
+     */
     private static final int MAX_DELTA_BLOCKS = 32;
 
-    /** The same while it was never stored whole: then they are all there is to read. */
+    /** The same limit for a page without a full copy, where the delta is the only read. */
     private static final int MAX_BLOCKS_WITHOUT_BASE = 128;
 
-    /** Who goes through all pages has the disk fetch so many before they are looked at. */
+    /** How many pages ahead a scan prefetches. */
     private static final int PREFETCH_PAGES = 16;
 
-    /** Pages read in one step of that. */
+    /** The maximum number of disk reads in one step of a scan. */
     private static final int MAX_FETCHES = 16;
 
     private final Owner owner;
@@ -51,10 +55,10 @@ public final class BlockMap {
     private int used;
 
     /**
-     * All holes.
+     * Creates a map in which every block is a hole.
      *
-     * @param layer 0 for what blocks hold now, see {@link SnapshotVersions}
-     * @param highestSeq asked for blocks whose page is found damaged: what their seq may have been
+     * @param layer 0 for the current versions; see {@link SnapshotVersions}
+     * @param highestSeq returns an upper bound for a block's seq, used when its map page is damaged
      */
     public BlockMap(
             Owner owner,
@@ -80,17 +84,16 @@ public final class BlockMap {
         return Math.toIntExact(Math.ceilDiv(extentBlocks, Blocks.PER_PAGE));
     }
 
-    /** Whose map it is. */
     public Owner owner() {
         return owner;
     }
 
-    /** Which of the owner's maps it is. */
+    /** Returns 0 for the mirror's current map, or the number of a layer of old versions. */
     public int layer() {
         return layer;
     }
 
-    /** Where its pages are stored. */
+    /** Returns the index that locates this map's pages in the log. */
     public MapIndex index() {
         return index;
     }
@@ -99,17 +102,17 @@ public final class BlockMap {
         return pages.count();
     }
 
-    /** How many of them say anything, or did. */
+    /** Returns the number of pages that have, or once had, entries. */
     public int used() {
         return used + index.uncountedPages();
     }
 
-    /** Says nothing of any block. Not to be changed. */
+    /** Returns the shared page without entries. It must not be modified. */
     public MapPage empty() {
         return empty;
     }
 
-    /** Holes behind what there is; nothing if there is as much already. */
+    /** Extends the map with holes. Does nothing if it is already large enough. */
     void grow(long extentBlocks) {
         int count = Math.max(pages(), pages(extentBlocks));
         stamp.beginWrite();
@@ -118,7 +121,7 @@ public final class BlockMap {
         stamp.endWrite();
     }
 
-    /** For reading. */
+    /** Returns a page for reading, and loads it from the log if necessary. */
     public MapPage page(int number) {
         MapPage page = pages.get(number);
         if (page != null) {
@@ -128,7 +131,7 @@ public final class BlockMap {
         return stored == null ? empty : keep(load(number, stored));
     }
 
-    /** A page will be needed: has the disk fetch it meanwhile. */
+    /** Starts reading a page into the kernel's page cache, without waiting. */
     public void prefetch(int number) {
         if (cached != null && number < pages() && pages.get(number) == null) {
             StoredPage stored = index.get(number);
@@ -138,24 +141,24 @@ public final class BlockMap {
         }
     }
 
-    /** A page if it is in memory. */
+    /** Returns a page if it is in memory. */
     public @Nullable MapPage loaded(int number) {
         return pages.get(number);
     }
 
-    /** Whether a page says nothing of any block, as far as memory knows. */
+    /** Returns whether a page is known to have no entries. Does no I/O. */
     boolean isAbsent(int number) {
         return pages.get(number) == null && index.isAbsent(number);
     }
 
     /**
-     * The page of a block if it is in memory or has no need to be; from any thread, which has to
-     * ask {@link MapSeqLock} whether what it saw is true.
+     * Returns a block's page if that needs no I/O. Any thread may call this, but must validate the
+     * result with {@link MapSeqLock}.
      */
     public Optional<MapPage> peek(long block) {
         int number = (int) (block / Blocks.PER_PAGE);
         if (number >= pages.count()) {
-            return Optional.empty(); // it grows at this moment
+            return Optional.empty(); // the map is growing concurrently
         }
         MapPage page = pages.get(number);
         if (page != null) {
@@ -164,7 +167,7 @@ public final class BlockMap {
         return index.isAbsent(number) ? Optional.of(empty) : Optional.empty();
     }
 
-    /** For reading: the page of a block. */
+    /** Returns the page that contains a block, for reading. */
     public MapPage pageOf(long block) {
         return page((int) (block / Blocks.PER_PAGE));
     }
@@ -181,8 +184,8 @@ public final class BlockMap {
     }
 
     /**
-     * A damaged page is not guessed at: each of its blocks is lost, which always counts as changed,
-     * so that a resync or repair brings it back.
+     * Loads a page. If it is damaged, all its blocks are marked lost. Lost blocks always count as
+     * changed, so a resync or repair restores them.
      */
     private MapPage load(int number, StoredPage stored) {
         cache.fetched();
@@ -203,7 +206,7 @@ public final class BlockMap {
         return page;
     }
 
-    /** Points a block elsewhere and keeps the segments' counts of live blocks. */
+    /** Sets a block's entry, and updates the segments' counts of live blocks. */
     public void put(long block, byte kind, long seq, long at, int checksum) {
         MapPage page = pageOf(block);
         if (page == empty) {
@@ -224,19 +227,19 @@ public final class BlockMap {
         segments.countMapPages(change);
     }
 
-    /** What is stored of a page is to be stored anew; all of it, not only what changed since. */
+    /** Makes the next checkpoint store the page in full. */
     public void markForRewrite(int number) {
         MapPage page = page(number);
         cache.change(page);
         page.storeWhole();
     }
 
-    /** What changed of a page since it was stored whole is to be stored anew. */
+    /** Makes the next checkpoint store the page's delta again. */
     public void markChangesForRewrite(int number) {
         cache.change(page(number));
     }
 
-    /** Whether it is enough to store what changed of a page since it was stored whole. */
+    /** Returns whether storing a delta against the page's last full copy is enough. */
     public boolean changesSuffice(MapPage page) {
         StoredPage stored = index.get(page.number());
         if (page.whole()) {
@@ -245,20 +248,21 @@ public final class BlockMap {
         if (stored != null && stored.at() != 0) {
             return page.changed() <= MAX_DELTA_BLOCKS;
         }
-        // Old versions may be few and far between. Released software knows no such page.
+        // Pages of old versions can be sparse, so they may consist of a delta alone. The current
+        // map must not have such pages, because earlier releases cannot read them.
         return layer > 0
                 && (stored == null || stored.changed() > 0)
                 && page.changed() <= MAX_BLOCKS_WITHOUT_BASE;
     }
 
-    /** Notes where the page as it is now was stored whole. */
+    /** Records that the page's current content was stored in full at this offset. */
     public void storedWhole(MapPage page, long at, int checksum) {
         index.put(page.number(), StoredPage.whole(at, checksum, page.newest()));
         page.forgetChanges();
         cache.stored(page);
     }
 
-    /** Notes where what changed of a page since then was stored. */
+    /** Records that the page's current delta was stored at this offset. */
     public void storedChanges(MapPage page, long at, int checksum) {
         StoredPage stored = index.get(page.number());
         StoredPage base = stored == null ? StoredPage.NOTHING : stored;
@@ -266,7 +270,7 @@ public final class BlockMap {
         cache.stored(page);
     }
 
-    /** Begins with what a root names, whose space is counted there. */
+    /** Initializes the map from a checkpoint root, which already accounts for its space. */
     public void restore(MapRoot.MirrorImage image) {
         restore(image.index());
         for (PageList.Page page : image.pages()) {
@@ -276,7 +280,7 @@ public final class BlockMap {
         }
     }
 
-    /** The same of an index alone. */
+    /** Initializes the map from the index parts in a checkpoint root. */
     public void restore(List<MapRoot.IndexPart> parts) {
         for (MapRoot.IndexPart part : parts) {
             index.restore(part);
@@ -284,15 +288,15 @@ public final class BlockMap {
         }
     }
 
-    /** Lets a page go from memory if it can be loaded again; whether it is gone. */
+    /** Evicts a page unless it is dirty. Returns whether the page is now out of memory. */
     public boolean evict(MapPage page) {
         if (pages.get(page.number()) != page) {
-            return true; // long since
+            return true; // already removed
         }
         if (page.dirty()) {
             return false;
         }
-        stamp.beginWrite(); // its memory is another page's soon
+        stamp.beginWrite(); // the memory will be reused for another page
         pages.remove(page.number());
         stamp.endWrite();
         cache.release(page);
@@ -300,9 +304,8 @@ public final class BlockMap {
     }
 
     /**
-     * Adds to {@code changed} which blocks hold a change above {@code after}, in the pages from
-     * {@code from} on, of which at most {@code count} that have to be looked at; returns the next
-     * page.
+     * Adds the blocks with a seq above {@code after} to {@code changed}. Starts at page {@code
+     * from}, visits at most {@code count} pages, and returns the page at which to continue.
      */
     public int changedAfter(long after, int from, int count, BlockSet changed) {
         return forEachChanged(
@@ -314,8 +317,8 @@ public final class BlockMap {
     }
 
     /**
-     * Has {@code look} see the pages from {@code from} on, and before {@code end}, that may hold a
-     * change above {@code after}, at most {@code count} of them; returns the next page.
+     * Visits the pages in {@code [from, end)} that may hold a seq above {@code after}. Visits at
+     * most {@code count} pages, and returns the page at which to continue.
      */
     public int forEachChanged(
             long after, int from, int end, int count, ObjIntConsumer<MapPage> visitor) {
@@ -333,13 +336,15 @@ public final class BlockMap {
         return next;
     }
 
-    /** What is stored of a page tells, unless the page was changed since. */
+    /** The index knows a page's highest seq, unless the page is dirty. */
     private boolean mayHold(int number, long after) {
         MapPage page = pages.get(number);
         return (page != null && page.dirty()) || index.mayHold(number, after);
     }
 
-    /** Whether a page has a change above {@code after}, or a lost block; loads no page. */
+    /**
+     * Returns whether a page has a seq above {@code after} or a lost block. Does not load the page.
+     */
     boolean holdsChange(int number, long after) {
         MapPage page = pages.get(number);
         return (page != null && page.dirty())
@@ -347,7 +352,7 @@ public final class BlockMap {
                 : index.mayHold(number, after);
     }
 
-    /** Bounds how long others wait for who goes through all pages. */
+    /** Limits the pages and disk reads in one step of a scan, during which other requests wait. */
     private final class Step {
 
         private final long fetches = cache.fetches() + MAX_FETCHES;
@@ -362,7 +367,9 @@ public final class BlockMap {
         }
     }
 
-    /** One kind a block, as block status says it; a lost block counts as data. */
+    /**
+     * Returns the block status of a range, one kind per block. A lost block is reported as data.
+     */
     public byte[] kinds(BlockRange range) {
         byte[] kinds = new byte[range.count()];
         for (int at = 0; at < kinds.length; ) {
@@ -382,8 +389,8 @@ public final class BlockMap {
     }
 
     /**
-     * Gives up the blocks of up to {@code count} pages from {@code from}, for the mirror is
-     * dropped; returns the next page.
+     * Frees the blocks of a dropped mirror, in up to {@code count} pages starting at {@code from}.
+     * Returns the page at which to continue.
      */
     public int clear(int from, int count) {
         int next = from;
@@ -410,7 +417,7 @@ public final class BlockMap {
         remove(page);
     }
 
-    /** Of a page that says nothing any more nothing is stored either. */
+    /** Removes a page that has no live entries from memory and from the index. */
     void remove(MapPage page) {
         stamp.beginWrite();
         pages.remove(page.number());

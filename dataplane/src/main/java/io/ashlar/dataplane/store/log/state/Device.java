@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open device: its files and what is in memory of them. Owned by one thread; what {@code
- * FastPathReads} sees of it from others, and why it may, is said there.
+ * The files and in-memory state of an open device. The device thread owns it. {@code FastPathReads}
+ * explains which parts other threads read, and why that is safe.
  */
 public final class Device implements AutoCloseable {
 
@@ -28,10 +28,10 @@ public final class Device implements AutoCloseable {
     public final DeviceFiles files;
     public final DeviceFile log;
 
-    /** What can be read of the log. */
+    /** The log, with read errors turned into short reads. */
     public final ByteSource readable;
 
-    /** What the page cache has of it; null where this system cannot tell. */
+    /** Non-blocking reads of the log, or null if the system does not support them. */
     public final @Nullable CachedBytes cached;
 
     public final DeviceFile mark;
@@ -39,20 +39,23 @@ public final class Device implements AutoCloseable {
     public final TwinFile root;
     public final MapPageCache cache;
 
-    /** Of the maps of all mirrors. */
+    /** Guards the block maps of all mirrors. */
     public final MapSeqLock stamp = new MapSeqLock();
 
     public final PendingByMirror pendingByMirror = new PendingByMirror();
     public final Segments segments;
     public final TreeMap<MirrorId, MirrorState> mirrors = new TreeMap<>();
 
-    /** Maps of dropped mirrors, whose blocks are yet to be given up. */
+    /** The maps of dropped mirrors whose blocks have yet to be reclaimed. */
     public final ArrayDeque<BlockMap> dropped = new ArrayDeque<>();
 
-    /** Where old versions are yet to be looked at that snapshots may need no more. */
+    /** The mirrors that may hold old versions which no snapshot needs. */
     public final LinkedHashSet<SnapshotVersions> needingPrune = new LinkedHashSet<>();
 
-    /** Of table and root: {@code DeviceTable.SNAPSHOTS} once the log may hold records of them. */
+    /**
+     * The format version of the table and root. It rises before the first snapshot record is
+     * appended.
+     */
     public int version = DeviceTable.VERSION;
 
     public final PageCacheIdentity cacheIdentity;
@@ -79,7 +82,7 @@ public final class Device implements AutoCloseable {
         this.cacheIdentity = cacheIdentity;
     }
 
-    /** The table as it is to be now. */
+    /** Builds the device table from the current state. */
     public DeviceTable table(boolean clean, boolean syncFailed, long end) {
         List<MirrorRow> rows = new ArrayList<>();
         mirrors.values().forEach(mirror -> rows.add(mirror.row));

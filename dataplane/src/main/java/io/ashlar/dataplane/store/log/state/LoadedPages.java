@@ -4,12 +4,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of a map that are in memory, by their number. Takes memory where there are any: a map
- * of old versions may have one page of millions.
+ * A sparse array of the map pages that are in memory. It allocates only the parts in use, because a
+ * layer of old versions may have one page out of millions.
  */
 final class LoadedPages {
 
-    /** Pages that a part has room for. */
+    /** The number of pages per part. */
     private static final int PART = 128;
 
     private int count;
@@ -20,24 +20,27 @@ final class LoadedPages {
         private int loaded;
     }
 
-    /** None, of a map that has so many. */
+    /** Creates an empty array for a map of {@code count} pages. */
     LoadedPages(int count) {
         this.count = count;
         this.parts = new Part[Math.ceilDiv(count, PART)];
     }
 
-    /** How many pages the map has. */
+    /** Returns the size of the map in pages, loaded or not. */
     int count() {
         return count;
     }
 
-    /** The map has more pages. */
+    /** Extends the array to a new total number of pages. */
     void grow(int more) {
         parts = Arrays.copyOf(parts, Math.ceilDiv(more, PART));
         count = more;
     }
 
-    /** A page; null if it is not in memory. From any thread, as {@link MapSeqLock} allows. */
+    /**
+     * Returns a page, or null if it is not in memory. Other threads must validate with {@link
+     * MapSeqLock}.
+     */
     @Nullable MapPage get(int number) {
         @Nullable Part[] seen = parts;
         Part part = number / PART < seen.length ? seen[number / PART] : null;

@@ -21,26 +21,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the pages of a map lie in the log. A large device has millions of them, too many for a root
- * that is replaced as a whole. So this lies in the log, too, in parts for 128 pages each, stored
- * when they changed; the root names the parts. One is read when it is first needed, and then kept
- * outside the heap: 32 MiB a TiB that was ever written. It is stored twice, for a bit that turned
- * over would cost 128 MiB of blocks; against a sector that cannot be read that helps little.
+ * Locates the pages of a block map in the log.
+ *
+ * <p>A large device has millions of pages, too many to list in the checkpoint root. The index is
+ * therefore stored in the log too, in parts of 128 pages, and the root lists the parts. A part is
+ * stored when it has changed. It is loaded on first use and then stays in off-heap memory, which
+ * takes 32 MiB per TiB ever written.
+ *
+ * <p>Each part is stored twice, because one flipped bit would otherwise lose 128 MiB of blocks. The
+ * copies are adjacent, so an unreadable sector can still destroy both.
  */
 public final class MapIndex {
 
-    /** Pages that a part knows of. */
+    /** The number of map pages per part. */
     public static final int PAGES = 128;
 
-    /** How often a part is stored, one copy behind the other. */
+    /** The number of consecutive copies of a part on disk. */
     static final int COPIES = 2;
 
     private static final int ENTRY = 32;
 
-    /** A page as a part has it on disk: its number in the part, and its entry. */
+    /** The size of an entry on disk, with its page number in the part. */
     private static final int STORED_ENTRY = Integer.BYTES + ENTRY;
 
-    /** What a page takes in the log for it. */
+    /** The log bytes that the index needs per map page. */
     public static final int STORED_BYTES = COPIES * STORED_ENTRY;
 
     private static final int CHANGES = 8;
@@ -62,7 +66,7 @@ public final class MapIndex {
     private int pages;
     private int uncountedPages;
 
-    /** What is known of some pages; without entries as long as nobody needed them. */
+    /** One part of the index. Its entries are null until they are loaded. */
     private static final class Part {
         @Nullable MemorySegment entries;
         MapRoot.IndexPart stored;
@@ -82,7 +86,7 @@ public final class MapIndex {
         this.parts = new Part[Math.ceilDiv(pages, PAGES)];
     }
 
-    /** Room for so many pages in all. */
+    /** Extends the index to {@code count} pages in total. */
     void grow(int count) {
         pages = count;
         parts = Arrays.copyOf(parts, Math.ceilDiv(count, PAGES));
@@ -92,7 +96,7 @@ public final class MapIndex {
         return (long) (page % PAGES) * ENTRY;
     }
 
-    /** Where a page is stored; null if it is not. */
+    /** Returns a page's location, or null if it is not stored. */
     public @Nullable StoredPage get(int page) {
         Part part = parts[page / PAGES];
         return part == null ? null : entry(entries(part), page);
@@ -115,7 +119,10 @@ public final class MapIndex {
                 newest);
     }
 
-    /** Whether a page is known not to be stored; from any thread, as {@link MapSeqLock} allows. */
+    /**
+     * Returns whether a page is known not to be stored. Other threads must validate with {@link
+     * MapSeqLock}.
+     */
     boolean isAbsent(int page) {
         @Nullable Part[] seen = parts;
         Part part = page / PAGES < seen.length ? seen[page / PAGES] : null;
@@ -126,7 +133,10 @@ public final class MapIndex {
         return entries != null && entry(entries, page) == null;
     }
 
-    /** Whether a stored page may hold a change above {@code after}: asks the disk for little. */
+    /**
+     * Returns whether a stored page may hold a seq above {@code after}. Loads at most the index
+     * part.
+     */
     boolean mayHold(int page, long after) {
         Part part = parts[page / PAGES];
         if (part == null || (!part.dirty && part.stored.newest() <= after)) {
@@ -136,7 +146,7 @@ public final class MapIndex {
         return stored != null && stored.newest() > after;
     }
 
-    /** Notes where a page is stored now, and that it is no longer where it was. */
+    /** Records a page's new location, and releases the old one. */
     void put(int page, StoredPage now) {
         Part part = parts[page / PAGES];
         if (part == null) {
@@ -173,7 +183,10 @@ public final class MapIndex {
         part.dirty = true;
     }
 
-    /** A part of which no copy is whole is not guessed at: whatever it may have known is lost. */
+    /**
+     * Returns a part's entries, loading them if needed. If both copies are damaged, all its pages
+     * are lost.
+     */
     private MemorySegment entries(Part part) {
         MemorySegment present = part.entries;
         if (present != null) {
@@ -193,7 +206,7 @@ public final class MapIndex {
             uncountedPages += count - part.stored.pages();
             change(part);
         }
-        stamp.beginWrite(); // whoever looks sees all of it or nothing
+        stamp.beginWrite(); // publish atomically to fast-path readers
         part.entries = entries;
         stamp.endWrite();
         return entries;
@@ -220,7 +233,7 @@ public final class MapIndex {
                 failure = e;
             }
         }
-        if (failure != null) { // it may yet be read
+        if (failure != null) { // a later read may succeed, so do not mark pages lost
             throw new UncheckedIOException(
                     "cannot read block map index part " + stored.number(), failure);
         }
@@ -234,7 +247,7 @@ public final class MapIndex {
         return StoredPage.bytes(from, at, length, stored.checksum());
     }
 
-    /** Whether all copies of a part are whole. */
+    /** Returns whether all copies of a part match their checksum. */
     public static boolean isIntact(ByteSource from, MapRoot.IndexPart stored) throws IOException {
         for (int copy = 0; copy < COPIES; copy++) {
             if (copy(from, stored, copy).isEmpty()) {
@@ -244,7 +257,7 @@ public final class MapIndex {
         return true;
     }
 
-    /** The parts that differ from what is stored. */
+    /** Returns the numbers of the parts that differ from their stored form. */
     public List<Integer> dirtyParts() {
         List<Integer> dirty = new ArrayList<>();
         for (int i = 0; i < parts.length; i++) {
@@ -256,7 +269,7 @@ public final class MapIndex {
         return dirty;
     }
 
-    /** A part as it is to be stored: its pages in order, and all of that again. */
+    /** Encodes a part: its entries in page order, followed by a second copy. */
     public byte[] toBytes(int number) {
         Part part = parts[number];
         if (part == null) {
@@ -275,7 +288,7 @@ public final class MapIndex {
         return copies;
     }
 
-    /** Notes that a part was stored as it is now, and where {@link #toBytes} begins. */
+    /** Records that the result of {@link #toBytes} was stored at this offset. */
     public void stored(int number, long at, byte[] bytes) {
         Part part = parts[number];
         if (part == null) {
@@ -299,19 +312,19 @@ public final class MapIndex {
         segments.countMap(part.at(), sign * part.pages() * STORED_BYTES);
     }
 
-    /** Whether a part differs from what is stored. */
+    /** Returns whether a part differs from its stored form. */
     public boolean isDirty(int number) {
         Part part = parts[number];
         return part != null && part.dirty;
     }
 
-    /** Where a part was stored last; null if it never was. */
+    /** Returns where a part was last stored, or null if it never was. */
     public MapRoot.@Nullable IndexPart part(int number) {
         Part part = parts[number];
         return part == null || part.stored.at() == 0 ? null : part.stored;
     }
 
-    /** A part is to be stored anew though nothing in it changed. */
+    /** Makes the next checkpoint store a part even though it has not changed. */
     public void touch(int number) {
         Part part = parts[number];
         if (part != null) {
@@ -320,7 +333,7 @@ public final class MapIndex {
         }
     }
 
-    /** All parts as they were stored last. */
+    /** Returns the last stored location of every part. */
     public List<MapRoot.IndexPart> list() {
         List<MapRoot.IndexPart> list = new ArrayList<>();
         for (Part part : parts) {
@@ -331,13 +344,13 @@ public final class MapIndex {
         return list;
     }
 
-    /** Begins with a part that a root names, whose space is counted there. */
+    /** Adds a part from a checkpoint root, which already accounts for its space. */
     void restore(MapRoot.IndexPart stored) {
         parts[stored.number()] = new Part(stored);
         segments.countMapPages(stored.pages());
     }
 
-    /** A page is stored no more. */
+    /** Removes a page from the index, and releases its space. */
     void remove(int page) {
         Part part = parts[page / PAGES];
         StoredPage before = part == null ? null : entry(entries(part), page);
@@ -348,12 +361,12 @@ public final class MapIndex {
         }
     }
 
-    /** How many pages there may be beside those that were counted, for a part was damaged. */
+    /** Returns how many extra pages are assumed to exist because a part was damaged. */
     int uncountedPages() {
         return uncountedPages;
     }
 
-    /** Gives up the parts; every page was removed. */
+    /** Frees all parts. Every page must already have been removed. */
     void clear() {
         for (int i = 0; i < parts.length; i++) {
             Part part = parts[i];

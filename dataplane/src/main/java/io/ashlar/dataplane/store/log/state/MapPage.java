@@ -10,24 +10,25 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 
 /**
- * Where the 256 blocks of a page are: 16 bytes a block, the same in memory and on disk.
+ * One page of a block map. It describes 256 blocks with 16 bytes each, in the same layout in memory
+ * and on disk.
  *
- * <p>First word: kind (2 bits), high 18 bits of the seq, location in units of 8 bytes (44 bits).
- * Second word: low 32 bits of the seq, CRC32C of the block (32 bits). That bounds a device to 128
- * TiB and an extent to 2^50 changes.
+ * <p>The first word holds the kind (2 bits), the high 18 bits of the seq, and the log offset in
+ * units of 8 bytes (44 bits). The second holds the low 32 bits of the seq and the block's CRC32C.
+ * This limits a device to 128 TiB and an extent to 2^50 changes.
  *
- * <p>Behind them in memory is a bit for each block that changed since the page was last stored
- * whole: if those are few a checkpoint stores only them ({@link #changes}).
+ * <p>In memory, a bitmap follows that marks the blocks changed since the page was last stored in
+ * full. If they are few, a checkpoint stores only that delta ({@link #changes}).
  */
 public final class MapPage {
 
     /**
-     * In place of a lost block's checksum: the page that knew of it was damaged, and the seq is but
-     * the highest that it can have had.
+     * The checksum value of a block that was lost with its map page. Its seq is only an upper
+     * bound.
      */
     public static final int UNSURE = 1;
 
-    /** What a page takes in memory. */
+    /** The size of a page in memory, in bytes. */
     static final int MEMORY = Blocks.SIZE + Blocks.PER_PAGE / Byte.SIZE;
 
     public static final long MAX_SEQ = (1L << 50) - 1;
@@ -48,7 +49,10 @@ public final class MapPage {
     private boolean whole;
     private int layer;
 
-    /** Page {@code number} of {@code map}, as {@code words} says: all zeros for one of holes. */
+    /**
+     * Wraps the memory of page {@code number} of {@code map}. All zeros means that all blocks are
+     * holes.
+     */
     MapPage(BlockMap map, int number, MemorySegment words) {
         this.map = map;
         this.number = number;
@@ -79,7 +83,7 @@ public final class MapPage {
         return (byte) (first(index) >>> 62);
     }
 
-    /** What a survey tells of a block: a lost one counts as data. */
+    /** Returns a block's kind for block status, in which a lost block counts as data. */
     public byte reportedKind(int index) {
         byte kind = kind(index);
         return kind == BlockEntry.LOST ? BlockEntry.DATA : kind;
@@ -90,7 +94,7 @@ public final class MapPage {
         return high << 32 | second(index) >>> 32;
     }
 
-    /** Byte offset in the log; 0 without bytes. */
+    /** Returns the block's byte offset in the log, or 0 if it has no data. */
     public long at(int index) {
         return (first(index) & AT_MASK) << 3;
     }
@@ -99,12 +103,14 @@ public final class MapPage {
         return (int) second(index);
     }
 
-    /** Whether it says anything of a block: what was never written says nothing. */
+    /**
+     * Returns whether the page has an entry for a block. A block that was never written has none.
+     */
     public boolean hasEntry(int index) {
         return first(index) != 0 || second(index) != 0;
     }
 
-    /** Whether the seq of a lost block is not known, see {@link #UNSURE}. */
+    /** Returns whether a block is lost and its exact seq is unknown; see {@link #UNSURE}. */
     public boolean unsure(int index) {
         return kind(index) == BlockEntry.LOST && checksum(index) == UNSURE;
     }
@@ -124,7 +130,7 @@ public final class MapPage {
         return Blocks.SIZE + (long) word * Long.BYTES;
     }
 
-    /** Whether the next checkpoint has to store it. */
+    /** Returns whether the next checkpoint must store this page. */
     public boolean dirty() {
         return dirty;
     }
@@ -135,7 +141,7 @@ public final class MapPage {
         whole &= now;
     }
 
-    /** Whether it has to be stored whole next time, however little changed. */
+    /** Returns whether the page must be stored in full next time, however little has changed. */
     boolean whole() {
         return whole;
     }
@@ -144,7 +150,7 @@ public final class MapPage {
         whole = true;
     }
 
-    /** Of what blocks hold now: which layer took the last version that a change replaced here. */
+    /** In the current map, returns the layer that received the last old version from this page. */
     int layer() {
         return layer;
     }
@@ -153,7 +159,7 @@ public final class MapPage {
         layer = now;
     }
 
-    /** Whether the checkpoint under way has yet to store it, as it is now. */
+    /** Returns whether the running checkpoint has yet to store this page's current content. */
     public boolean pending() {
         return pending;
     }
@@ -162,7 +168,7 @@ public final class MapPage {
         pending = now;
     }
 
-    /** The bits of the blocks that hold a change above {@code after}, or are lost. */
+    /** Returns a bitmap of the blocks that are lost or have a seq above {@code after}. */
     long[] changedAfter(long after) {
         long[] mask = new long[Blocks.PER_PAGE / Long.SIZE];
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
@@ -173,7 +179,7 @@ public final class MapPage {
         return mask;
     }
 
-    /** The highest seq of a change that it holds; {@link StoredPage#ANY} if a block is lost. */
+    /** Returns the highest seq in the page, or {@link StoredPage#ANY} if a block is lost. */
     public long newest() {
         long newest = 0;
         for (int i = 0; i < Blocks.PER_PAGE; i++) {
@@ -186,18 +192,18 @@ public final class MapPage {
         return words.asSlice(0, Blocks.SIZE).toArray(JAVA_BYTE);
     }
 
-    /** Takes the place of all of it, as it was stored whole. */
+    /** Replaces the content with a stored full copy. */
     void fill(byte[] bytes) {
         MemorySegment.copy(bytes, 0, words, JAVA_BYTE, 0, Blocks.SIZE);
         forgetChanges();
     }
 
-    /** It was stored whole as it is now. */
+    /** Clears the delta bitmap, after the page was stored in full. */
     void forgetChanges() {
         words.asSlice(Blocks.SIZE, MASK_BYTES).fill((byte) 0);
     }
 
-    /** How many blocks changed since it was last stored whole. */
+    /** Returns the number of blocks changed since the page was last stored in full. */
     public int changed() {
         int changed = 0;
         for (int word = 0; word < MASK_BYTES / Long.BYTES; word++) {
@@ -206,13 +212,14 @@ public final class MapPage {
         return changed;
     }
 
-    /** Length of {@link #changes} for so many blocks. */
+    /** Returns the length of a delta with this many blocks. */
     static int changesBytes(int changed) {
         return MASK_BYTES + changed * BLOCK_BYTES;
     }
 
     /**
-     * The blocks that changed since it was last stored whole: their 256 bits, then 16 bytes each.
+     * Encodes the delta since the last full copy: a 256-bit bitmap, then 16 bytes per changed
+     * block.
      */
     public byte[] changes() {
         byte[] changes = new byte[changesBytes(changed())];
@@ -227,7 +234,7 @@ public final class MapPage {
         return changes;
     }
 
-    /** Puts {@link #changes} on what was stored whole before them. */
+    /** Applies a delta from {@link #changes} on top of its full copy. */
     void apply(byte[] changes) {
         MemorySegment.copy(changes, 0, words, JAVA_BYTE, Blocks.SIZE, MASK_BYTES);
         int from = MASK_BYTES;

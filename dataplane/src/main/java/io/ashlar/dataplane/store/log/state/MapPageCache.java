@@ -7,20 +7,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The memory of the maps of a device. Bounds their pages: lets go of those loaded longest ago that
- * can be loaded again. Those that differ from what is stored cannot: half of the bound is theirs
- * before a checkpoint is due, and all of it before changes wait for one.
+ * The off-heap memory for a device's block map pages. Above its limit, it evicts clean pages in the
+ * order in which they were loaded. Dirty pages cannot be evicted: a checkpoint is due when they
+ * exceed half the limit, and writes wait when they exceed all of it. Runs on the device thread.
  */
 public final class MapPageCache implements AutoCloseable {
 
-    /** Pages looked at to let go of one. */
+    /** The maximum number of pages examined per eviction. */
     private static final int SCANS_PER_EVICTION = 4;
 
     private final ArrayDeque<MapPage> loaded = new ArrayDeque<>();
     private final int limit;
     private final PageSlab slab = new PageSlab(MapPage.MEMORY);
 
-    /** Of its own: who still looks at a page that was let go must find words of a page. */
+    /**
+     * A separate slab, so that a racing reader of an evicted page still finds valid map entries.
+     */
     private final PageSlab index = new PageSlab(Blocks.SIZE);
 
     private final MemorySegment holes = slab.take();
@@ -33,51 +35,51 @@ public final class MapPageCache implements AutoCloseable {
         this.limit = limit;
     }
 
-    /** What a page says that was never touched. Not to be changed. */
+    /** Returns the shared memory of a page of holes. It must not be modified. */
     MemorySegment holes() {
         return holes;
     }
 
-    /** A page of holes that is now in memory. */
+    /** Allocates a page in which every block is a hole. */
     MapPage create(BlockMap map, int number) {
         MapPage page = new MapPage(map, number, slab.take());
         loaded.add(page);
         return page;
     }
 
-    /** Nobody looks at it any more. */
+    /** Returns the memory for reuse. */
     void release(MapPage page) {
         dirty -= page.dirty() ? 1 : 0;
         page.dirty(false);
         slab.release(page.words());
     }
 
-    /** Memory for a part of an index, zeros. */
+    /** Allocates zeroed memory for an index part. */
     MemorySegment indexEntries() {
         return index.take();
     }
 
-    /** Nobody looks at it any more. */
+    /** Returns the memory for reuse. */
     void releaseIndex(MemorySegment entries) {
         index.release(entries);
     }
 
-    /** So many parts of an index more, or less, differ from what is stored. */
+    /** Adjusts the count of dirty index parts. */
     void indexChanged(int change) {
         indexDirty += change;
     }
 
-    /** Something of a map is read from the device, while the device's thread waits. */
+    /** Counts a blocking read of a map page or index part by the device thread. */
     void fetched() {
         fetches++;
     }
 
-    /** How often something was. */
+    /** Returns the number of such blocking reads so far. */
     public long fetches() {
         return fetches;
     }
 
-    /** A page comes to differ from what is stored. */
+    /** Marks a page as dirty. */
     void change(MapPage page) {
         if (!page.dirty()) {
             page.dirty(true);
@@ -86,40 +88,43 @@ public final class MapPageCache implements AutoCloseable {
         }
     }
 
-    /** A page is stored as it is. */
+    /** Marks a page as clean, after it was stored. */
     void stored(MapPage page) {
         dirty--;
         page.dirty(false);
     }
 
-    /** The pages that came to differ from what is stored since the last call. */
+    /** Returns the pages that became dirty since the previous call. */
     public List<MapPage> takeChanged() {
         List<MapPage> taken = changed;
         changed = new ArrayList<>();
         return taken;
     }
 
-    /** How many pages the next checkpoint stores. */
+    /** Returns the number of dirty pages. */
     public int dirty() {
         return dirty;
     }
 
-    /** How many parts of indexes it stores at most: each page may change another. */
+    /**
+     * Returns an upper bound for the index parts in the next checkpoint: each dirty page may add
+     * one.
+     */
     public int maxDirtyParts() {
         return dirty + indexDirty;
     }
 
-    /** Whether so many pages differ from what is stored that a checkpoint is due. */
+    /** Returns whether so many pages are dirty that a checkpoint is due. */
     public boolean needsCheckpoint() {
         return dirty > limit / 2;
     }
 
-    /** Whether changes have to wait for the checkpoint. */
+    /** Returns whether writes must wait for a checkpoint. */
     public boolean full() {
         return dirty > limit;
     }
 
-    /** Lets go of what is too much. Everything stored must be in the file by now. */
+    /** Evicts pages above the limit. All stored pages must have been flushed to the file. */
     public void trim() {
         for (int n = SCANS_PER_EVICTION * (loaded.size() - limit);
                 n > 0 && loaded.size() > limit;

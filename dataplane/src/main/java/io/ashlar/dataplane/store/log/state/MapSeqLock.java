@@ -4,9 +4,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * Tells who looks at maps from another thread whether they changed meanwhile. The device's thread
- * makes it odd, changes something, and makes it even again, which costs it two plain stores. Who
- * looked between two equal even values saw maps that nobody was changing.
+ * A sequence lock for reading block maps from other threads. The device thread makes the counter
+ * odd before a change and even after it, at the cost of two plain stores. A reader's view is
+ * consistent if it saw the same even value before and after reading.
  */
 public final class MapSeqLock {
 
@@ -22,23 +22,25 @@ public final class MapSeqLock {
 
     private long value;
 
-    /** Before a change; on the device's thread, as all changes. */
+    /** Starts a change. Only the device thread may call this. */
     public void beginWrite() {
         VALUE.setOpaque(this, (long) VALUE.get(this) + 1);
         VarHandle.storeStoreFence();
     }
 
-    /** After a change. */
+    /** Ends a change. */
     public void endWrite() {
         VALUE.setRelease(this, (long) VALUE.get(this) + 1);
     }
 
-    /** Begins to look; from any thread. */
+    /** Starts a read on any thread, and returns the value to validate. */
     public long beginRead() {
         return (long) VALUE.getAcquire(this);
     }
 
-    /** Whether all that was seen since {@link #beginRead} returned this belongs together. */
+    /**
+     * Returns whether everything read since {@link #beginRead} returned {@code seen} is consistent.
+     */
     public boolean validate(long seen) {
         VarHandle.loadLoadFence();
         return (seen & 1) == 0 && (long) VALUE.getOpaque(this) == seen;

@@ -13,23 +13,26 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
 
-/** One mirror in memory: its row, and what follows from replaying its records. */
+/**
+ * The in-memory state of one mirror: its row in the device table, and the result of replaying its
+ * records.
+ */
 public final class MirrorState {
 
     public final BlockMap map;
     public final SnapshotVersions versions;
     public final TailIndex tail;
 
-    /** As it is to be in the device's table. */
+    /** The row that the next device table will contain. */
     public MirrorRow row;
 
-    /** Of the newest change in the log. */
+    /** The position of the newest change in the log. */
     public Position last = Position.START;
 
-    /** Blocks that a resync has yet to bring. */
+    /** The blocks that a resync has yet to copy. */
     public BlockSet stale = new BlockSet();
 
-    /** Changes up to this seq are committed: no takeover asks for them. */
+    /** Changes up to this seq are committed, so no takeover will ask for them. */
     public long floor;
 
     public MirrorState(MirrorRow row, Device device) {
@@ -41,7 +44,7 @@ public final class MirrorState {
         this.versions = new SnapshotVersions(device, map);
     }
 
-    /** Gives it another name or more blocks. */
+    /** Replaces the label, and grows the maps if the extent has grown. */
     public void relabel(MirrorLabel label) {
         map.grow(label.extentBlocks());
         versions.grow(label.extentBlocks());
@@ -49,7 +52,7 @@ public final class MirrorState {
         row = row.with(label.withLineage(label.lineage().or(row.label()::lineage)));
     }
 
-    /** Its state but for its map. */
+    /** Returns the state for a checkpoint, without the maps. */
     public MapRoot.MirrorImage image() {
         return new MapRoot.MirrorImage(
                 row.id().value(),
@@ -76,7 +79,7 @@ public final class MirrorState {
         versions.restore(image.versions());
     }
 
-    /** The bytes of a version of a block now lie elsewhere, or are known to be lost. */
+    /** Records that a block version has moved to another offset, or is lost. */
     public void move(long block, byte kind, long seq, long at, int checksum) {
         if (versions.hasLayers()) {
             versions.move(block, kind, seq, at, checksum);

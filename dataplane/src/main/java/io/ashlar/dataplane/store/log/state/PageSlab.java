@@ -5,24 +5,24 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 
 /**
- * Memory for pages of maps, and for parts of their indexes, outside the heap, where no collection
- * copies it. Taken in chunks that are kept until the device is closed; the bound is kept by {@link
- * MapPageCache}.
+ * A slab allocator for map pages and index parts. The memory is off-heap, so the garbage collector
+ * never copies it. Chunks are kept until the device is closed; {@link MapPageCache} enforces the
+ * limit.
  */
 final class PageSlab implements AutoCloseable {
 
     private static final int PAGES_PER_CHUNK = 64;
 
     private final int pageBytes;
-    private final Arena arena = Arena.ofShared(); // opened by one thread, run by another
+    private final Arena arena = Arena.ofShared(); // created and used by different threads
     private final ArrayDeque<MemorySegment> free = new ArrayDeque<>();
 
-    /** Of pages that take so many bytes in memory, whole words. */
+    /** Creates a slab for pages of this size, which must be a multiple of 8. */
     PageSlab(int pageBytes) {
         this.pageBytes = pageBytes;
     }
 
-    /** A page of zeros. */
+    /** Allocates a zeroed page. */
     MemorySegment take() {
         if (free.isEmpty()) {
             MemorySegment chunk = arena.allocate((long) PAGES_PER_CHUNK * pageBytes, Long.BYTES);
@@ -33,7 +33,7 @@ final class PageSlab implements AutoCloseable {
         return free.remove().fill((byte) 0);
     }
 
-    /** Nobody looks at the page any more. */
+    /** Returns a page for reuse. */
     void release(MemorySegment page) {
         free.add(page);
     }

@@ -7,16 +7,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the threads that submit know of each mirror on the device. Any thread. */
+/** The {@link PendingChanges} of every mirror on a device. Thread-safe. */
 public final class PendingByMirror {
 
-    /** One for each mirror that was ever asked for, so a change counts before there is a mirror. */
+    /**
+     * Entries are never removed, and can exist before their mirror, so that its creation is
+     * counted.
+     */
     private final ConcurrentHashMap<MirrorId, PendingChanges> pendingByMirror =
             new ConcurrentHashMap<>();
 
     /**
-     * Counts a change as under way until it is answered; returns who is to be answered. By the
-     * thread that submits, before the device's thread can see it.
+     * Counts a modifying request as in flight, and returns a wrapped reply that ends the count. The
+     * submitting thread must call this before the device thread can see the request.
      */
     public Consumer<StoreAnswer> counted(
             MirrorId mirror, StoreRequest request, Consumer<StoreAnswer> reply) {
@@ -40,12 +43,12 @@ public final class PendingByMirror {
         };
     }
 
-    /** There is such a mirror now; on the device's thread. */
+    /** Publishes a new mirror to fast-path readers. Runs on the device thread. */
     public void added(MirrorState mirror) {
         of(mirror.row.id()).mirror(mirror);
     }
 
-    /** There is no such mirror any more; on the device's thread. */
+    /** Hides a dropped mirror from fast-path readers. Runs on the device thread. */
     public void removed(MirrorId mirror) {
         of(mirror).mirror(null);
     }
@@ -54,16 +57,16 @@ public final class PendingByMirror {
         return pendingByMirror.computeIfAbsent(mirror, id -> new PendingChanges());
     }
 
-    /** The lane of a mirror that was asked for before. */
+    /** Returns a mirror's entry, or null if the device has never seen the mirror. */
     public @Nullable PendingChanges known(MirrorId mirror) {
         return pendingByMirror.get(mirror);
     }
 
-    /** Returns once nobody is in a lane who entered before. */
+    /** Spins until all fast-path readers that had entered have left. */
     public void awaitEmpty() {
         for (PendingChanges pending : pendingByMirror.values()) {
             while (pending.hasReaders()) {
-                Thread.onSpinWait(); // they wait for nothing
+                Thread.onSpinWait(); // readers never block
             }
         }
     }

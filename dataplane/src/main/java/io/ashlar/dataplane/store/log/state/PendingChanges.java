@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One mirror, as those see it who submit: whether it is there, and which of its pages have changes
- * under way, so that no read overtakes one. Any thread.
+ * Tracks which pages of a mirror have changes in flight, so that a fast-path read cannot overtake
+ * an earlier write. It also publishes the mirror's state to such readers. Thread-safe.
  */
 public final class PendingChanges {
 
-    /** Pages share a count when their numbers differ by a multiple of this. */
+    /** The number of counters. Pages share them by page number modulo this value. */
     private static final int COUNTS = 64;
 
-    /** The count of changes to the whole. */
+    /** The index of the counter for changes that affect the entire mirror. */
     private static final int ENTIRE_MIRROR = COUNTS;
 
     private final AtomicIntegerArray inFlight = new AtomicIntegerArray(COUNTS + 1);
@@ -33,7 +33,7 @@ public final class PendingChanges {
         return mirror;
     }
 
-    /** The device is not closed before {@link #leave}. */
+    /** Registers a reader. The device is not closed until it calls {@link #leave}. */
     public void enter() {
         readers.incrementAndGet();
     }
@@ -46,7 +46,7 @@ public final class PendingChanges {
         return readers.get() > 0;
     }
 
-    /** Counts a change of the whole mirror until it is answered. */
+    /** Counts a change of the entire mirror until it is answered. */
     Consumer<StoreAnswer> counted(Consumer<StoreAnswer> reply) {
         return counted(ENTIRE_MIRROR, ENTIRE_MIRROR, reply);
     }
@@ -73,7 +73,10 @@ public final class PendingChanges {
                 : counted((int) (first % COUNTS), (int) (last % COUNTS), reply);
     }
 
-    /** Answered last: who hears of a change may read it at once. */
+    /**
+     * Decrements before replying, so that the receiver can read the change on the fast path at
+     * once.
+     */
     private Consumer<StoreAnswer> counted(int from, int to, Consumer<StoreAnswer> reply) {
         add(from, to, 1);
         return answer -> {
@@ -88,7 +91,7 @@ public final class PendingChanges {
         }
     }
 
-    /** Whether every change of these blocks that was submitted is answered. */
+    /** Returns whether all submitted changes to these blocks have been answered. */
     public boolean settled(BlockRange range) {
         long last = (range.end() - 1) / Blocks.PER_PAGE;
         for (long page = range.first() / Blocks.PER_PAGE; page <= last; page++) {

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * The segments of a log: which are in use, under which generation, and how many live blocks each
- * holds. Segment {@code i} begins at byte {@code i * segmentBytes} of the log file.
+ * The segment usage table. It records which segments are in use, their generations, and how much
+ * live data each holds. Segment {@code i} starts at offset {@code i * segmentBytes} in the log
+ * file. Runs on the device thread, except for {@link #generationAt}.
  */
 public final class Segments {
 
@@ -21,55 +22,59 @@ public final class Segments {
 
     private final int segmentBytes;
 
-    /** Of each segment, 0 while it is free. None is used twice; other threads read them. */
+    /** Each segment's generation, or 0 if it is free. Generations are never reused. */
     private final long[] generations;
 
-    /** Of each segment in use, as its header has it. */
+    /** The salt in each used segment's header. */
     private final long[] salts;
 
-    /** Blocks in each that maps point to now. */
+    /** The number of blocks in each segment that maps point to. */
     private final int[] live;
 
-    /** Blocks in each of records that must be kept whole. */
+    /** The number of blocks in each segment that belong to changes above a mirror's floor. */
     private final int[] tail;
 
-    /** Bytes in each of stored maps and their indexes. */
+    /** The bytes of map pages and index parts in each segment. */
     private final int[] maps;
 
-    /** Reads under way in each; above 0 it is not freed. */
+    /** The number of reads in flight in each segment. A pinned segment is not freed. */
     private final int[] pins;
 
-    /** Above 0 for each that the durable root needs; it is not freed. */
+    /** Positive for each segment that the durable root needs. Such a segment is not freed. */
     private final int[] held;
 
-    /** The generation in which the cleaner last emptied each. */
+    /** The generation that each segment had when the cleaner last finished it. */
     private final long[] cleaned;
 
-    /** How many may be used; fewer than planned while the file system lacks space. */
+    /**
+     * The number of usable segments. It is lower than planned while the file system lacks space.
+     */
     private int count;
 
-    /** How many of those are not in use. */
+    /** The number of usable segments that are free. */
     private int free;
 
     /** The sum of {@link #live}. */
     private long liveBlocks;
 
-    /** How often a segment has lost its last live block. */
+    /** How many times a segment has lost its last live block. */
     private long vacated;
 
     /** The sum of {@link #tail}. */
     private long tailBlocks;
 
-    /** Pages of maps that are stored, or will be at the next checkpoint. */
+    /** The number of map pages that are stored, or will be by the next checkpoint. */
     private long mapPages;
 
-    /** Pages for which space is kept, because a snapshot may need them. */
+    /** The number of map pages reserved for future old versions. */
     private long reservedPages;
 
-    /** The generation of the durable root's position; no segment from there on is freed. */
+    /**
+     * The generation at the durable root's position. No segment from that generation on is freed.
+     */
     private long replayFrom;
 
-    /** Of all that are or were on the disk. */
+    /** The highest generation that has ever been on the disk. */
     private long highestGeneration;
 
     public Segments(Superblock superblock) {
@@ -86,23 +91,23 @@ public final class Segments {
         this.free = count;
     }
 
-    /** How many there may be now. */
+    /** Returns the number of segments that are usable now. */
     public int count() {
         return count;
     }
 
-    /** How many there may be while the file system has space for all. */
+    /** Returns the number of segments in the formatted capacity. */
     public int planned() {
         return generations.length;
     }
 
-    /** Has no more than the first so many, behind which none is in use. */
+    /** Limits the log to its first {@code maxCount} segments. No later segment may be in use. */
     public void limit(int maxCount) {
         free += maxCount - count;
         count = maxCount;
     }
 
-    /** One more than the number of the last that is in use. */
+    /** Returns the index of the last used segment plus 1. */
     public int usedUpTo() {
         int end = generations.length;
         while (end > 0 && generations[end - 1] == 0) {
@@ -127,12 +132,12 @@ public final class Segments {
         return free;
     }
 
-    /** 0 if the segment is free. */
+    /** Returns the segment's generation, or 0 if it is free. */
     public long generation(int segment) {
         return generations[segment];
     }
 
-    /** The same for a place, 0 for none; from any thread. */
+    /** Returns the generation of the segment at a log offset, or 0 for offset 0. Thread-safe. */
     public long generationAt(long at) {
         return at == 0 ? 0 : (long) GENERATION.getAcquire(generations, of(at));
     }
@@ -142,31 +147,29 @@ public final class Segments {
     }
 
     /**
-     * Blocks that the maps point to, the maps' own pages, and the blocks of the records that must
-     * be kept whole; what is both live and of such a record counts twice, which errs on the safe
-     * side and is little. What else is stored of a page, its changes and its part of an index, is a
-     * fifth of it at most.
+     * Returns the number of blocks that must be retained: live blocks, changes above the floor, and
+     * map pages. A live block above the floor counts twice, which is a small and safe overestimate.
      */
     public long keptBlocks() {
         return liveBlocks + tailBlocks + blocksOf(mapPages + reservedPages);
     }
 
-    /** What so many pages of maps take in the log. */
+    /** Returns the log blocks that map pages need. Deltas and index entries add at most a fifth. */
     public static long blocksOf(long pages) {
         return pages + pages / 5;
     }
 
-    /** How many pages of maps find room in so many blocks of the log. */
+    /** Returns the number of map pages that fit into this many log blocks. */
     public static long pagesOf(long blocks) {
         return blocks / 6 * 5;
     }
 
-    /** Bytes of blocks that maps point to. */
+    /** Returns the bytes of block data that maps point to. */
     public long liveBytes() {
         return liveBlocks << Blocks.SHIFT;
     }
 
-    /** Notes a generation that is or was on the disk, so that it is never used again. */
+    /** Records a generation found on the disk, so that it is never reused. */
     public void sawGeneration(long generation) {
         highestGeneration = Math.max(highestGeneration, generation);
     }
@@ -175,7 +178,7 @@ public final class Segments {
         return highestGeneration + 1;
     }
 
-    /** The free segment that lies lowest: the file grows no further than it must. */
+    /** Returns the lowest free segment, which keeps the file as short as possible. */
     public Optional<Integer> lowestFree() {
         for (int i = 0; i < count; i++) {
             if (generations[i] == 0) {
@@ -185,27 +188,29 @@ public final class Segments {
         return Optional.empty();
     }
 
-    /** How many of the first so many are free. */
+    /** Returns the number of free segments below index {@code end}. */
     public int freeBefore(int end) {
         return (int)
                 Arrays.stream(generations, 0, Math.min(end, count)).filter(g -> g == 0).count();
     }
 
-    /** From now on what lies in it is of this generation. */
+    /** Marks a segment as used under a new generation. */
     public void use(int segment, long generation, long salt) {
         free -= generations[segment] == 0 ? 1 : 0;
         generations[segment] = generation;
-        VarHandle.fullFence(); // who reads what is written there next sees this too
+        VarHandle.fullFence(); // visible before any new data in the segment
         salts[segment] = salt;
         sawGeneration(generation);
     }
 
-    /** How many blocks maps point to in each. */
+    /** Returns a copy of the live block count of each segment. */
     public int[] liveBlocks() {
         return live.clone();
     }
 
-    /** Those in use, for a checkpoint at whose position so many blocks were live in each. */
+    /**
+     * Lists the used segments for a root, given their live block counts at the checkpoint position.
+     */
     public List<MapRoot.SegmentUse> uses(int[] liveThen) {
         List<MapRoot.SegmentUse> uses = new ArrayList<>();
         for (int i = 0; i < generations.length; i++) {
@@ -216,7 +221,7 @@ public final class Segments {
         return uses;
     }
 
-    /** Takes over what a checkpoint says, before the log behind it is replayed. */
+    /** Initializes the table from a checkpoint root, before replay. */
     public void restore(MapRoot root) {
         for (MapRoot.SegmentUse use : root.segments()) {
             use(use.index(), use.generation(), use.salt());
@@ -228,8 +233,9 @@ public final class Segments {
     }
 
     /**
-     * A root is durable: frees the segments before its position that it needs nothing of. Judged by
-     * the root and not by the maps of now: what emptied a segment since may yet be lost.
+     * Called once a root is durable. Frees the segments before its position that it does not need.
+     * The current maps must not decide this, because a crash can still lose the records that
+     * emptied a segment since.
      */
     public void checkpointed(MapRoot root) {
         Arrays.fill(held, 0);
@@ -255,8 +261,8 @@ public final class Segments {
     }
 
     /**
-     * Whether the cleaner may empty a segment: closed, not tried before, and at most {@code full}
-     * of it in use.
+     * Returns whether a segment is closed, not yet cleaned, not empty, and has a utilization of at
+     * most {@code full}.
      */
     public boolean cleanable(int segment, long now, double full) {
         long generation = generations[segment];
@@ -267,20 +273,20 @@ public final class Segments {
                 && used(segment) <= full;
     }
 
-    /** The part of a segment that is in use, about. */
+    /** Returns a segment's approximate utilization, from 0 to 1. */
     public double used(int segment) {
         long blocks = (long) live[segment] + tail[segment];
         return Math.min(1, (double) (blocks * Blocks.SIZE + maps[segment]) / segmentBytes);
     }
 
-    /** Notes that all that can be moved out of a segment, as it was used then, was. */
+    /** Records that the cleaner has moved all it could out of this generation of a segment. */
     public void cleaned(int segment, long generation) {
         cleaned[segment] = generation;
     }
 
     /**
-     * How many closed segments wait for a checkpoint to free them: nothing in them is live, and
-     * what they hold of maps is to be stored anew.
+     * Returns the number of closed segments that the next checkpoint can free. They have no live
+     * blocks, and their map pages are marked for rewriting.
      */
     public int emptied(long now) {
         int emptied = 0;
@@ -292,7 +298,7 @@ public final class Segments {
         return emptied;
     }
 
-    /** Counts a block that the map points to, or no longer does; location 0 is none. */
+    /** Adjusts the live block count at a log offset. Offset 0 is ignored. */
     void count(long at, int change) {
         if (at != 0) {
             live[of(at)] += change;
@@ -301,47 +307,47 @@ public final class Segments {
         }
     }
 
-    /** Differs once another segment has lost its last live block. */
+    /** Returns a counter that increases whenever a segment loses its last live block. */
     public long vacated() {
         return vacated;
     }
 
-    /** Counts the blocks of a record that must be kept whole, or no longer. */
+    /** Adjusts the count of blocks in changes above the floor at a log offset. */
     void countTail(long at, int change) {
         tail[of(at)] += change;
         tailBlocks += change;
     }
 
-    /**
-     * Counts bytes of maps and their indexes that are stored at a place, or no longer; 0 is none.
-     */
+    /** Adjusts the bytes of map data at a log offset. Offset 0 is ignored. */
     void countMap(long at, int bytes) {
         if (at != 0) {
             maps[of(at)] += bytes;
         }
     }
 
-    /** Counts pages of maps that are stored, or will be at the next checkpoint. */
+    /** Adjusts the number of map pages. */
     void countMapPages(int change) {
         mapPages += change;
     }
 
-    /** Counts pages for which space is kept, because a snapshot may need them. */
+    /** Adjusts the number of map pages reserved for future old versions. */
     void countReservedPages(int change) {
         reservedPages += change;
     }
 
-    /** How many pages the maps have. */
+    /** Returns the number of pages in all maps. */
     public long mapPages() {
         return mapPages;
     }
 
-    /** Keeps what lies at these places, 0 for none, from being overwritten while it is read. */
+    /**
+     * Prevents the segments at these offsets from being reused during a read. Offset 0 is ignored.
+     */
     public void pin(long... offsets) {
         eachSegment(offsets, segment -> pins[segment]++);
     }
 
-    /** The read of these places is done. */
+    /** Releases the pins that {@link #pin} took for the same offsets. */
     public void unpin(long... offsets) {
         eachSegment(offsets, this::unpin);
     }
@@ -353,7 +359,7 @@ public final class Segments {
         }
     }
 
-    /** Once for places in a row that are in the same segment. */
+    /** Calls the action once for each run of offsets in the same segment. */
     private void eachSegment(long[] offsets, IntConsumer action) {
         int previous = -1;
         for (long at : offsets) {

@@ -19,32 +19,34 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of a mirror, and the versions of blocks that only they need. A version is what a
- * map says of a block; as of a snapshot a block is its version with the highest seq up to there.
+ * The snapshots of a mirror, and the old block versions that only they need. A version is a block's
+ * entry in a map. A snapshot sees the version with the highest seq up to its snapshot point.
  *
- * <p>Old versions lie in layers: maps like the mirror's own, the head. When a change replaces a
- * version that a snapshot may need, that goes to the first layer which says nothing of the block.
- * So each block in the log is named by one map, there are as many layers as one block has old
- * versions, and a layer has pages only where there are any. Nothing depends on which layer a
- * version is in.
+ * <p>Current versions are in the mirror's own map, the head. Old versions are in layers, which are
+ * block maps too. When a change replaces a version that a snapshot may need, that version moves to
+ * a layer without an entry for the block. So exactly one map points to each live block in the log,
+ * and the number of layers is the highest number of old versions of any block. Layers are sparse,
+ * and their order has no meaning. Runs on the device thread.
  */
 public final class SnapshotVersions {
 
     private static final Comparator<Cut> BY_POSITION = Comparator.comparing(Cut::at);
 
-    /** For the number of a layer beside a seq in a word. */
+    /** The bits for a layer number when it is packed with a seq for sorting. */
     private static final int LAYER_BITS = 13;
 
-    /** Who goes through all pages has the disk fetch so many before they are looked at. */
+    /** How many pages ahead a prune pass prefetches. */
     private static final int PREFETCH_PAGES = 16;
 
-    /** Pages read in one step of that. */
+    /** The maximum number of disk reads in one prune step. */
     private static final int MAX_FETCHES = 16;
 
-    /** Pages checked in one step: skipping one that is dirty scans its blocks. */
+    /**
+     * The maximum number of pages checked in one step. Even skipping a dirty page scans its blocks.
+     */
     private static final int MAX_CHECKED = 1024;
 
-    /** As the seq above which pages are visited. */
+    /** The value of {@link #passAfter} that selects every page. */
     private static final long EVERY_PAGE = -1;
 
     private static final long NO_PAGE = Long.MAX_VALUE;
@@ -55,19 +57,19 @@ public final class SnapshotVersions {
     private final List<BlockMap> layers = new ArrayList<>();
     private List<Cut> cuts = List.of();
 
-    /** The seqs of their places, in order. */
+    /** The seqs of the snapshot points, sorted. */
     private long[] snapshotSeqs = {};
 
     private long newest;
     private int reserved;
 
-    /** The next page of the pass that gives up versions. */
+    /** The next page of the current prune pass. */
     private int pruneCursor;
 
-    /** That pass visits pages with a change above this seq. */
+    /** The current prune pass visits the pages with a change above this seq. */
     private long passAfter = NO_PAGE;
 
-    /** The same for the pass that follows it, for snapshots that were given up meanwhile. */
+    /** The same bound for the next pass, which covers snapshots deleted during the current one. */
     private long nextPassAfter = NO_PAGE;
 
     SnapshotVersions(Device device, BlockMap head) {
@@ -78,15 +80,15 @@ public final class SnapshotVersions {
 
     // ---- snapshots ----
 
-    /** In the order of their places. */
+    /** Returns the snapshot points in order of position. */
     public List<Cut> cuts() {
         return cuts;
     }
 
     /**
-     * Takes in a snapshot; an earlier try of the same is given up.
+     * Adds a snapshot, and deletes any earlier attempt with the same id.
      *
-     * @param reservedPages pages for which room is set aside, beside those that are to come anyway
+     * @param reservedPages the number of additional map pages to reserve for old versions
      */
     public void add(Cut cut, int reservedPages) {
         List<Cut> more = new ArrayList<>(cuts);
@@ -97,7 +99,7 @@ public final class SnapshotVersions {
         reserved(reserved + reservedPages);
     }
 
-    /** Has these snapshots from now on, and no other. */
+    /** Replaces the set of snapshots, and schedules pruning for those that are gone. */
     public void retainOnly(List<Cut> kept, int reservedPages) {
         schedulePrune(kept);
         cuts(kept);
@@ -110,7 +112,10 @@ public final class SnapshotVersions {
         newest = snapshotSeqs.length == 0 ? 0 : snapshotSeqs[snapshotSeqs.length - 1];
     }
 
-    /** Those that are left if all but {@code keep} are given up that are known. */
+    /**
+     * Returns the snapshot points that remain after deleting the known ones that are not in {@code
+     * keep}.
+     */
     public List<Cut> without(Set<SnapshotId> keep, KnownIds known) {
         return cuts.stream()
                 .filter(cut -> keep.contains(cut.snapshot()) || !known.has(cut.snapshot().value()))
@@ -119,14 +124,16 @@ public final class SnapshotVersions {
 
     // ---- versions ----
 
-    /** A change is about to replace what the head says of a block. */
+    /**
+     * Preserves a block's current version if a snapshot needs it. Call this before replacing it.
+     */
     public void keep(long block) {
         if (newest != 0) {
             keep(block, newest);
         }
     }
 
-    /** A repair is, whose seq is only the highest that the version can have had. */
+    /** Preserves a block's version before a repair, but only if its exact seq is unknown. */
     public void keepUnsure(long block) {
         if (newest != 0) {
             keep(block, 0);
@@ -145,7 +152,9 @@ public final class SnapshotVersions {
         }
     }
 
-    /** A copy brings an old version, which the next one replaced at {@code until}. */
+    /**
+     * Adds an old version from a resync copy, if needed. Its successor has the seq {@code until}.
+     */
     public void copy(long block, BlockEntry entry, long at, long until) {
         boolean unsure = entry.kind() == BlockEntry.LOST && entry.checksum() == MapPage.UNSURE;
         if (unsure || isNeeded(entry.seq(), until)) {
@@ -154,8 +163,9 @@ public final class SnapshotVersions {
     }
 
     /**
-     * One that says nothing of the block: if it can be, that which took the last version of the
-     * page. After a snapshot the first of them finds it, and the others need not look.
+     * Returns a layer without an entry for the block, and adds one if necessary. It first tries the
+     * layer that this page used last, so only the page's first write after a snapshot has to
+     * search.
      */
     private BlockMap layerFor(long block) {
         int number = (int) (block / Blocks.PER_PAGE);
@@ -180,8 +190,8 @@ public final class SnapshotVersions {
     }
 
     /**
-     * Best is one whose page is in memory, then one that has none. Looked for in a circle: the
-     * oldest snapshot is mostly given up first.
+     * Searches for a free layer, preferring one with the page in memory and then one without the
+     * page. The search is circular, because the oldest snapshot is usually deleted first.
      */
     private int find(int last, int number, int index) {
         int count = layers.size();
@@ -214,12 +224,12 @@ public final class SnapshotVersions {
         return layer;
     }
 
-    /** Old versions of a block are older than what it holds. */
+    /** Returns an upper bound for the seq of a block's old versions. */
     private long before(long block) {
         return Math.max(0, head.pageOf(block).seq(BlockMap.indexOf(block)) - 1);
     }
 
-    /** Forgets the old versions of a block, for it is copied with all that belongs to it. */
+    /** Removes a block's old versions, before a resync copy replaces them all. */
     public void forget(long block) {
         int index = BlockMap.indexOf(block);
         for (BlockMap layer : layers) {
@@ -229,12 +239,12 @@ public final class SnapshotVersions {
         }
     }
 
-    /** The page that says what a block was at a place. */
+    /** Returns the page that holds the block's version as of a seq. */
     public MapPage asOf(long block, long seq) {
         return asOf(head.pageOf(block), block, seq);
     }
 
-    /** The same, by who has the page that says what the block is. */
+    /** Like {@link #asOf(long, long)}, for a caller that already has the block's head page. */
     public MapPage asOf(MapPage now, long block, long seq) {
         int index = BlockMap.indexOf(block);
         if (now.seq(index) <= seq || now.unsure(index)) {
@@ -250,13 +260,13 @@ public final class SnapshotVersions {
                 found = page;
             }
         }
-        // It may have been newer than what is left.
+        // A lost version with an unknown seq may be newer than the best known one.
         return unsure.seq(index) > found.seq(index) ? unsure : found;
     }
 
     /**
-     * One kind a block as of a snapshot, as {@code PageImage} names them; empty if it is not known
-     * of some block whether the snapshot has it at all.
+     * Returns the block status of a snapshot, with the kinds of {@code PageImage}. Returns empty if
+     * map damage makes the status of any block unknown.
      */
     public Optional<byte[]> kinds(Cut cut, BlockRange range) {
         byte[] kinds = new byte[range.count()];
@@ -274,7 +284,7 @@ public final class SnapshotVersions {
         return Optional.of(kinds);
     }
 
-    /** What of a page the layers say, each in a page of its own. */
+    /** Returns this page from every layer that has it. */
     public List<MapPage> old(int number) {
         List<MapPage> old = new ArrayList<>();
         for (BlockMap layer : layers) {
@@ -287,9 +297,9 @@ public final class SnapshotVersions {
     }
 
     /**
-     * Those of {@code old} that say what a snapshot needs of a block, the oldest version first.
-     * Before them one that is unsure, if any is: that with the highest seq, which says as much as
-     * all.
+     * Returns the pages in {@code old} that hold a needed version of a block, oldest first. Of the
+     * versions with an unknown seq, only the one with the highest bound is included, at the front;
+     * it subsumes the others.
      */
     public List<MapPage> needed(List<MapPage> old, int number, int index) {
         List<MapPage> needed = new ArrayList<>();
@@ -314,10 +324,10 @@ public final class SnapshotVersions {
     }
 
     /**
-     * Goes through the old versions of a block, the newest first. Of one that is unsure it is known
-     * only which are newer.
+     * Visits a block's old versions, newest first. A version with an unknown seq counts as needed
+     * by every snapshot before its successor.
      *
-     * @param now seq of what the block holds
+     * @param now the seq of the block's current version
      */
     private void forEachOldVersion(List<MapPage> old, long now, int index, Visitor visitor) {
         long[] bySeq = new long[old.size()];
@@ -333,19 +343,19 @@ public final class SnapshotVersions {
             MapPage page = old.get((int) bySeq[i] & (1 << LAYER_BITS) - 1);
             long seq = page.seq(index);
             boolean unsure = page.unsure(index);
-            visitor.version(page, isNeeded(unsure ? 0 : seq, until)); // and perhaps it is no more
+            visitor.version(page, isNeeded(unsure ? 0 : seq, until)); // 0: its seq is unknown
             until = unsure ? until : seq;
         }
     }
 
-    /** Whether a snapshot lies where a version counted. */
+    /** Returns whether a snapshot point lies in {@code [from, until)}. */
     private boolean isNeeded(long from, long until) {
         int found = Arrays.binarySearch(snapshotSeqs, from);
         int next = found < 0 ? ~found : found;
         return next < snapshotSeqs.length && snapshotSeqs[next] < until;
     }
 
-    /** The page that names a place as that of a block with bytes; null if none does any more. */
+    /** Returns the page that maps a block to this log offset, or null if that data is dead. */
     public @Nullable MapPage pagePointingTo(long block, long at) {
         int index = BlockMap.indexOf(block);
         for (BlockMap map : maps) {
@@ -358,8 +368,9 @@ public final class SnapshotVersions {
     }
 
     /**
-     * The bytes of a version now lie elsewhere, or are known to be lost. The checksum tells it from
-     * another with its seq: a mirror that left may have had changes of its own.
+     * Records that a version has moved to another offset, or is lost. The checksum distinguishes
+     * versions with the same seq, which occur when a mirror diverged before it left the in-sync
+     * set.
      */
     public void move(long block, byte kind, long seq, long at, int checksum) {
         int index = BlockMap.indexOf(block);
@@ -376,12 +387,12 @@ public final class SnapshotVersions {
 
     // ---- maps ----
 
-    /** One of the mirror's maps; null if it has no such one any more. */
+    /** Returns the map of a layer, 0 being the head, or null if the layer no longer exists. */
     public @Nullable BlockMap map(int layer) {
         return layer < maps.size() ? maps.get(layer) : null;
     }
 
-    /** All of them, the head first. */
+    /** Returns all maps, starting with the head. */
     public List<BlockMap> maps() {
         return Collections.unmodifiableList(maps);
     }
@@ -390,7 +401,7 @@ public final class SnapshotVersions {
         return !layers.isEmpty();
     }
 
-    /** A page of old versions will be needed. */
+    /** Prefetches a page in all layers. */
     public void prefetch(int page) {
         for (BlockMap layer : layers) {
             layer.prefetch(page);
@@ -401,25 +412,27 @@ public final class SnapshotVersions {
         layers.forEach(layer -> layer.grow(extentBlocks));
     }
 
-    /** The mirror is dropped, and what its maps hold is given up with them. */
+    /** Releases the reservation and cancels pruning, because the mirror was dropped. */
     public void end() {
         reserved(0);
         device.needingPrune.remove(this);
     }
 
-    /** Pages that a snapshot as of now may cost, beside those that are to come anyway. */
+    /** Returns the number of additional map pages that a new snapshot must reserve. */
     public int cost() {
         return Math.max(0, head.used() - reserved);
     }
 
-    /** A copy brought pages that the mirror did not have: old versions may take as many. */
+    /** Reserves space for old versions of the pages that a resync copy has added. */
     public void copied(int pages) {
         if (!cuts.isEmpty()) {
             reserved(reserved + pages);
         }
     }
 
-    /** Pages that old versions may yet take, so that trims find room on a full device. */
+    /**
+     * Sets the pages reserved for future old versions, so that trims still work on a full device.
+     */
     private void reserved(int pages) {
         device.segments.countReservedPages(pages - reserved);
         reserved = pages;
@@ -433,7 +446,7 @@ public final class SnapshotVersions {
     void restore(MapRoot.SnapshotsImage image) {
         cuts(image.cuts());
         if (image.needsPrune()) {
-            schedulePrune(EVERY_PAGE); // the root does not say which snapshots were given up
+            schedulePrune(EVERY_PAGE); // the root does not say which snapshots were deleted
         }
         reserved(image.reservedPages());
         for (List<MapRoot.IndexPart> index : image.layers()) {
@@ -441,13 +454,14 @@ public final class SnapshotVersions {
         }
     }
 
-    // ---- giving up ----
+    // ---- pruning ----
 
     /**
-     * Schedules a pass for the snapshots that are not in {@code kept}. A version that one of them
-     * needed was replaced after its cut, so only pages with a later change are visited. After the
-     * oldest cut nearly every layer page has one; then all are visited, which also frees those that
-     * a resync emptied. Skipping a page can only delay freeing space, never lose a version.
+     * Schedules a prune pass for the snapshots that are not in {@code kept}. Any version that they
+     * needed was replaced after their snapshot point, so the pass visits only pages with a later
+     * change. For the oldest snapshot that is nearly every page, so all are visited, which also
+     * frees pages that a resync emptied. Skipping a page can delay freeing space, but never loses a
+     * version.
      */
     private void schedulePrune(List<Cut> kept) {
         Set<Cut> staying = new HashSet<>(kept);
@@ -458,7 +472,7 @@ public final class SnapshotVersions {
                 .ifPresent(seq -> schedulePrune(seq == snapshotSeqs[0] ? EVERY_PAGE : seq));
     }
 
-    /** A pass that has begun is not restarted: with frequent deletions it would never end. */
+    /** A running pass is not restarted, because with frequent deletions it would never finish. */
     private void schedulePrune(long after) {
         if (pruneCursor == 0) {
             passAfter = Math.min(passAfter, after);
@@ -469,9 +483,10 @@ public final class SnapshotVersions {
     }
 
     /**
-     * Gives up versions that no snapshot needs, in about {@code count} pages; whether that was the
-     * end of a pass. Another one waits for the device's other mirrors. Not while a checkpoint
-     * stores maps: what the log says nothing of must be in them or not as a whole.
+     * Frees the versions that no snapshot needs, in about {@code count} pages. Returns whether the
+     * pass has finished; a further pass queues behind the device's other mirrors. Do not call this
+     * while a checkpoint is storing maps: pruning writes no log record, so a checkpoint must not
+     * capture part of a step.
      */
     public boolean prune(int count) {
         int left = count;
@@ -515,7 +530,7 @@ public final class SnapshotVersions {
         }
     }
 
-    /** Whether there was anything to look at. */
+    /** Prunes one page, and returns whether any layer had it. */
     private boolean prunePage(int number) {
         List<MapPage> old = old(number);
         if (old.isEmpty()) {

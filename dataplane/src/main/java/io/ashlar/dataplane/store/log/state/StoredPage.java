@@ -10,38 +10,37 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Where a page of a map lies in the log: as it was last stored whole, and what changed since.
+ * The location of a map page in the log: its last full copy, and the delta since then.
  *
- * @param at where the bytes of the whole page begin; 0 if they are lost, or if it was never stored
- *     whole, and what changed since it said nothing is all of it
- * @param checksum CRC32C of them
- * @param changesAt where the bytes of the changes begin; 0 if there are none
- * @param changed how many blocks they are of
- * @param changesChecksum CRC32C of them
- * @param newest no change that it holds has a higher seq; {@link #ANY} if that is not known
+ * @param at the offset of the full copy; 0 if the page is lost, or consists of a delta alone
+ * @param checksum the CRC32C of the full copy
+ * @param changesAt the offset of the delta, or 0 if there is none
+ * @param changed the number of blocks in the delta
+ * @param changesChecksum the CRC32C of the delta
+ * @param newest an upper bound for the seqs in the page, or {@link #ANY} if unknown
  */
 public record StoredPage(
         long at, int checksum, long changesAt, int changed, int changesChecksum, long newest) {
 
     static final long ANY = Long.MAX_VALUE;
 
-    /** What it said nobody knows. */
+    /** A page whose content is lost. */
     static final StoredPage LOST = new StoredPage(0, 0, 0, 0, 0, ANY);
 
-    /** Not stored yet. */
+    /** A page that has not been stored yet. */
     static final StoredPage NOTHING = new StoredPage(0, 0, 0, 0, 0, 0);
 
-    /** A page that was stored whole. */
+    /** Returns the location of a full copy without a delta. */
     static StoredPage whole(long at, int checksum, long newest) {
         return new StoredPage(at, checksum, 0, 0, 0, newest);
     }
 
-    /** The same whole page with other changes. */
+    /** Returns the same full copy with another delta. */
     StoredPage with(long newChangesAt, int blocks, int sum, long newNewest) {
         return new StoredPage(at, checksum, newChangesAt, blocks, sum, newNewest);
     }
 
-    /** Has {@code page} say what it said when it was stored; false if any of that is damaged. */
+    /** Loads the stored content into {@code page}. Returns false if any of it is damaged. */
     boolean read(ByteSource log, MapPage page) throws IOException {
         Optional<byte[]> whole = wholeBytes(log);
         Optional<byte[]> changes = changesBytes(log);
@@ -57,7 +56,7 @@ public record StoredPage(
         return true;
     }
 
-    /** Has the disk fetch it, and waits for nothing. */
+    /** Starts reading the page into the kernel's page cache, without waiting. */
     void prefetch(CachedBytes disk) {
         if (at != 0) {
             disk.fetch(Blocks.SIZE, at, bytes -> {});
@@ -67,7 +66,7 @@ public record StoredPage(
         }
     }
 
-    /** Whether all of it can be read and matches. */
+    /** Returns whether the full copy and the delta are readable and match their checksums. */
     public boolean isIntact(ByteSource log) throws IOException {
         return wholeBytes(log).isPresent() && changesBytes(log).isPresent();
     }
@@ -85,7 +84,7 @@ public record StoredPage(
                 : bytes(log, changesAt, MapPage.changesBytes(changed), changesChecksum);
     }
 
-    /** Bytes of the log, if they match. */
+    /** Reads bytes from the log. Returns empty if they are incomplete or fail the checksum. */
     static Optional<byte[]> bytes(ByteSource log, long at, int length, int checksum)
             throws IOException {
         byte[] bytes = new byte[length];

@@ -3,11 +3,11 @@ package io.ashlar.dataplane.store.log.state;
 import java.util.Arrays;
 
 /**
- * Where the records of a mirror's newest changes begin: those above the floor, which may yet have
- * to be replayed on another mirror. Seqs are contiguous, so this is a ring.
+ * Locates the records of a mirror's changes above its floor, which a takeover may need to replay on
+ * another mirror. Their seqs are contiguous, so the index is a ring buffer.
  *
- * <p>An entry holds the location in units of 8 bytes (44 bits) and above it the number of blocks in
- * the payload (20 bits), for the segments' count of what they must keep.
+ * <p>An entry holds the log offset in units of 8 bytes (low 44 bits) and the number of payload
+ * blocks (high 20 bits), which {@link Segments} counts as retained.
  */
 public final class TailIndex {
 
@@ -34,12 +34,12 @@ public final class TailIndex {
         return (int) (entry >>> AT_BITS);
     }
 
-    /** Seq of the oldest change that is kept; one past the newest if there is none. */
+    /** Returns the seq of the oldest retained change, or {@link #end} if there is none. */
     public long first() {
         return first;
     }
 
-    /** One past the newest. */
+    /** Returns the seq of the newest change plus 1. */
     public long end() {
         return first + size;
     }
@@ -52,7 +52,7 @@ public final class TailIndex {
         return location(ring[slot(seq)]);
     }
 
-    /** Adds the next change, or begins again where seqs jump. */
+    /** Adds the next change. If its seq is not contiguous, the index is cleared first. */
     public void add(long seq, long entry) {
         if (seq != end()) {
             restart(seq);
@@ -65,7 +65,7 @@ public final class TailIndex {
         count(entry, 1);
     }
 
-    /** Notes where the cleaner put a record, if it is still kept. */
+    /** Records that the cleaner has moved a change, if it is still retained. */
     public void move(long seq, long entry) {
         if (contains(seq)) {
             count(ring[slot(seq)], -1);
@@ -74,12 +74,12 @@ public final class TailIndex {
         }
     }
 
-    /** One without payload keeps its segment, too. */
+    /** A record without payload counts as one block, so that it keeps its segment in use. */
     private void count(long entry, int sign) {
         segments.countTail(location(entry), sign * Math.max(1, blocks(entry)));
     }
 
-    /** Forgets all up to {@code floor}. */
+    /** Removes the changes up to and including {@code floor}. */
     public void prune(long floor) {
         while (size > 0 && first <= floor) {
             count(ring[slot(first)], -1);
@@ -88,13 +88,13 @@ public final class TailIndex {
         }
     }
 
-    /** Forgets all; the next change is {@code next}. */
+    /** Removes all changes, and sets the next expected seq. */
     public void restart(long next) {
         prune(Long.MAX_VALUE);
         first = next;
     }
 
-    /** What is kept, in order. */
+    /** Returns the entries in seq order. */
     long[] entries() {
         long[] entries = new long[size];
         for (int i = 0; i < size; i++) {

@@ -7,23 +7,23 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue into one thread, from any. Nobody takes a lock, and only who finds the thread asleep pays
- * for waking it: the locks of a blocking queue cost as much as a small write.
+ * A lock-free queue with many producers and one consumer. A producer pays for a wake-up only if the
+ * consumer is parked. The locks of a blocking queue would cost as much as a small write.
  *
- * <p>It has no bound of its own: permits for what is under way are given out above.
+ * <p>The queue is unbounded, because higher layers limit the requests in flight.
  */
 public final class Inbox<T> {
 
     private final Queue<T> waiting = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Thread asleep;
 
-    /** From any thread. */
+    /** Enqueues a task and wakes the consumer. Thread-safe. */
     public void add(T task) {
         enqueue(task);
         wake();
     }
 
-    /** From any thread: what was left is to be done now. */
+    /** Wakes the consumer if it is parked. Thread-safe. */
     public void wake() {
         Thread sleeper = asleep;
         if (sleeper != null) {
@@ -32,19 +32,19 @@ public final class Inbox<T> {
         }
     }
 
-    /** From any thread: what need not be done before the thread wakes for something else. */
+    /** Enqueues a task without waking the consumer. Thread-safe. */
     public void enqueue(T task) {
         waiting.add(task);
     }
 
-    /** Returns once there is something, or after {@code nanos}; on the one thread that takes. */
+    /** Parks the consumer until the queue has a task, or for at most {@code nanos}. */
     public void await(long nanos) {
         long start = System.nanoTime();
         for (long left = nanos;
                 waiting.isEmpty() && left > 0;
                 left = nanos - (System.nanoTime() - start)) {
             asleep = Thread.currentThread();
-            // Whoever added before it saw us asleep is seen here.
+            // Check again: a producer may have added a task before it could see the flag.
             if (waiting.isEmpty()) {
                 LockSupport.parkNanos(this, left);
             }
@@ -52,7 +52,6 @@ public final class Inbox<T> {
         }
     }
 
-    /** Whether the thread sleeps. */
     public boolean isConsumerParked() {
         return asleep != null;
     }
@@ -61,12 +60,15 @@ public final class Inbox<T> {
         return waiting.isEmpty();
     }
 
-    /** The next, if there is one; on the one thread that takes. */
+    /** Removes the next task, or returns null. Only the consumer may call this. */
     public @Nullable T poll() {
         return waiting.poll();
     }
 
-    /** Moves what is there, at most {@code limit}, in order; one thread at a time. */
+    /**
+     * Moves tasks in order until {@code target} has {@code limit}. Only one thread may drain at a
+     * time.
+     */
     public void drainTo(List<T> target, int limit) {
         while (target.size() < limit) {
             T task = waiting.poll();

@@ -5,27 +5,27 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 
 /**
- * What goes through all pages of a large mirror's map: done a little at a time between requests, so
- * that nobody waits for it but who asked.
+ * Runs scans of large block maps in small steps between requests, so that they do not block other
+ * requests. Runs on the device thread.
  */
 public final class IncrementalJobs {
 
-    /** Pages that are looked at in a step; each may have to be read from the disk. */
+    /** The number of pages per step. Each may need a disk read. */
     public static final int PAGES = 128;
 
-    /** Some work. */
+    /** One scan. */
     public interface Job {
 
-        /** Looks at up to so many pages; whether that was the end. */
+        /** Processes up to {@code pages} pages, and returns whether the job is finished. */
         boolean step(int pages) throws IOException;
 
-        /** The device failed. */
+        /** Called if the device fails before the job is finished. */
         void failed(StoreAnswer.Failed failed);
     }
 
     private final ArrayDeque<Job> jobs = new ArrayDeque<>();
 
-    /** Begins at once. */
+    /** Runs the job's first step at once, and queues the rest. */
     public void begin(Job job) throws IOException {
         if (!job.step(PAGES)) {
             jobs.add(job);
@@ -36,7 +36,7 @@ public final class IncrementalJobs {
         return !jobs.isEmpty();
     }
 
-    /** Goes on with what waits longest. */
+    /** Runs one step of the oldest job. */
     public void step() throws IOException {
         Job job = jobs.peek();
         if (job != null && job.step(PAGES)) {

@@ -3,24 +3,24 @@ package io.ashlar.dataplane.store.log.task;
 import io.ashlar.dataplane.store.StoreAnswer;
 import java.io.IOException;
 
-/** Work of the device that may take long and is done beside its own thread. */
+/** Blocking I/O that may run on another thread, and is then completed on the device thread. */
 public interface IoTask {
 
-    /** Does it, on whatever thread. */
+    /** Performs the I/O, on any thread. */
     void run() throws IOException;
 
-    /** Takes in what came of it, on the device's thread, after {@link #run} returned. */
+    /** Called on the device thread after {@link #run} has returned. */
     void done();
 
-    /** The same after {@link #run} threw, or the device failed otherwise. */
+    /** Called on the device thread if {@link #run} threw or the device has failed. */
     void failed(StoreAnswer.Failed answer);
 
-    /** Whether it only reads: if there is no memory for that, nothing is wrong with the device. */
+    /** Returns whether the task only reads. Running out of memory then does not fail the device. */
     default boolean isReadOnly() {
         return false;
     }
 
-    /** Whether it has little to write. */
+    /** Returns whether the task writes little enough to run inline. */
     default boolean small() {
         return false;
     }

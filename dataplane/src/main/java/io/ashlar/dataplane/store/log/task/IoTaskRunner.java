@@ -1,17 +1,17 @@
 package io.ashlar.dataplane.store.log.task;
 
 /**
- * Who runs the device's errands. Each ends with {@code DeviceCore.end} or {@code
- * DeviceCore.endWithError} on the device's thread: at once, or later.
+ * Runs a device's I/O tasks, inline or on other threads. Every task is completed later on the
+ * device thread, through {@code DeviceCore.end} or {@code DeviceCore.endWithError}.
  */
 public interface IoTaskRunner {
 
-    /** Runs a read; reads may run in any order. */
+    /** Runs a read. Reads may run in any order. */
     void read(IoTask task);
 
-    /** Runs what may take long, and for which nobody waits. */
+    /** Runs a slow task that no client waits for. */
     void background(IoTask task);
 
-    /** Runs a sync; there is never more than one. */
+    /** Runs a sync. At most one is in flight. */
     void sync(IoTask task);
 }

@@ -12,14 +12,12 @@ import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.util.Optional;
 
-/**
- * What a journal takes: the rules of {@link JournalRecord}, checked before anything is appended.
- */
+/** Validates a {@link JournalRecord} and computes its space needs before it is appended. */
 public final class AppendRules {
 
     private AppendRules() {}
 
-    /** Why a record may not be appended to this mirror's journal. */
+    /** Returns the reason to reject a record for this mirror, or empty if it is valid. */
     public static Optional<String> rejection(MirrorState mirror, JournalRecord record) {
         boolean good =
                 switch (record) {
@@ -70,7 +68,7 @@ public final class AppendRules {
         };
     }
 
-    /** Pages that old versions may take because of a record that brings snapshots. */
+    /** Returns the number of map pages to reserve for old versions if the record adds snapshots. */
     public static int pagesToReserve(MirrorState mirror, JournalRecord record) {
         boolean addsSnapshots =
                 switch (record) {
@@ -86,11 +84,11 @@ public final class AppendRules {
     }
 
     /**
-     * Bytes of the blocks that a record makes live, or may. Of a change all count, for what it
-     * replaces stays until the change is on every mirror; a copy takes the place of what it
-     * replaces.
+     * Returns an upper bound for the live bytes that a record adds. A change counts in full,
+     * because the data that it replaces is retained until the change is on every mirror. A copy
+     * counts only the excess over the blocks that it replaces.
      *
-     * @param padded length of the record
+     * @param padded the padded length of the record
      */
     public static long liveBytesAdded(MirrorState mirror, JournalRecord record, long padded) {
         if (!(record instanceof JournalRecord.CopyPage(PageImage image))) {
@@ -105,12 +103,12 @@ public final class AppendRules {
         }
         boolean page = mirror.map.page(image.page()) == mirror.map.empty();
         if (more > 0 && page && !mirror.versions.cuts().isEmpty()) {
-            more++; // for old versions, see SnapshotVersions.copied
+            more++; // a map page for old versions, see SnapshotVersions.copied
         }
         return Math.max(0, (long) more << Blocks.SHIFT);
     }
 
-    /** Whether a record comes too late to mean anything: a repair of a block written since. */
+    /** Returns whether the record is a repair of a block that has since been overwritten. */
     public static boolean superseded(MirrorState mirror, JournalRecord record) {
         if (record instanceof JournalRecord.Repair(long block, long seq, var _)) {
             MapPage page = mirror.map.pageOf(block);

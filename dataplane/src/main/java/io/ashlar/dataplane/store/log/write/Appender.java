@@ -4,7 +4,10 @@ import io.ashlar.dataplane.store.log.format.LogRecord;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
 
-/** The one way into the log for what changes a mirror: store, append, apply. */
+/**
+ * Appends records that change a mirror. It first lets a running checkpoint store the affected map
+ * pages, then appends the record, and then applies it. Runs on the device thread.
+ */
 public final class Appender {
 
     private final LogTail tail;
@@ -22,12 +25,14 @@ public final class Appender {
         changes++;
     }
 
-    /** Notes a change of the maps that the log does not hold: a drop. */
+    /** Counts a map change that has no log record, such as reclaiming a dropped mirror. */
     public void changed() {
         changes++;
     }
 
-    /** How many changes there were: a checkpoint without one since the last frees nothing. */
+    /**
+     * Returns the number of changes so far. A checkpoint frees nothing unless this has increased.
+     */
     public long changes() {
         return changes;
     }

@@ -6,13 +6,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Where batches of the log gather: aligned for direct I/O. While the disk reads the last ones from
- * there, the next has a window behind them, round and round.
+ * The buffer in which log batches are assembled, aligned for direct I/O. While direct writes are in
+ * flight it is used as a ring, and the next batch gets a window behind them.
  */
 public final class BatchMemory {
     public static final int PAGE = 4 << 10;
 
-    /** With fewer, a window at the start would hold the batch before it, and wait for that. */
+    /**
+     * With fewer windows, a window that wraps around would overlap the previous batch and wait for
+     * it.
+     */
     private static final int WINDOWS = 3;
 
     private final WriteBehind disk;
@@ -31,19 +34,22 @@ public final class BatchMemory {
                         .order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** All of it, while the disk reads none. Each buffer has a page for zeros beyond its limit. */
+    /**
+     * Returns the entire buffer; no write may be in flight. Every returned buffer has one spare
+     * page beyond its limit, for padding.
+     */
     ByteBuffer whole() {
         start = 0;
         return memory.clear().limit(batchBytes);
     }
 
-    /** The same, as soon as the disk reads none. */
+    /** Waits for all writes in flight, then returns the entire buffer. */
     ByteBuffer awaitWhole() throws IOException {
         disk.settle();
         return whole();
     }
 
-    /** The window behind the batch that the disk has been given, of so many bytes. */
+    /** Returns the window behind the batch that was just submitted, once no write uses it. */
     ByteBuffer awaitNext(int submittedBytes) throws IOException {
         start += Math.ceilDiv(submittedBytes, PAGE) * PAGE;
         if (start + windowBytes > batchBytes) {

@@ -5,33 +5,40 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Picks the batches that are written past the page cache: large ones, of long records, for mirrors
- * that nobody reads. The cache would cost them a copy, new memory and the writing back, and push
- * out what is read. On the device's thread, but for {@link #expectReads}.
+ * Selects the log batches that use direct I/O: large batches of long records for mirrors that are
+ * not being read. In the page cache they would cost a copy, page allocation and writeback, and
+ * would evict data that clients read. Runs on the device thread, except for {@link #expectReads}.
  */
 public final class CacheBypass {
-    /** Shorter writes give no reason: their clients count microseconds. A few may travel along. */
+    /**
+     * Shorter writes are latency-sensitive. They may make up at most an eighth of a direct batch.
+     */
     private static final int LONG_RECORD_BYTES = 32 << 10;
 
-    /** A smaller batch is not worth a trip of its own to the disk. */
+    /** A smaller batch is not worth a separate disk request. */
     private static final int LARGE_BATCH_BYTES = 128 << 10;
 
-    /** So many smaller ones follow a large one: each change of the way costs such a trip, too. */
+    /**
+     * How many smaller batches may follow a large one. Switching methods also costs a disk request.
+     */
     static final int FOLLOWERS = 8;
 
-    /** So much in long records, without one read, is a restore or a copy: nobody reads it soon. */
+    /** This many bytes of long records without a read indicate a restore or a bulk copy. */
     static final long STREAM_BYTES = 64L << 20;
 
-    /** What each mirror was given in long records since it was last read. */
+    /** For each mirror, the bytes of long records since its last read. */
     private final Map<MirrorId, Long> unread = new ConcurrentHashMap<>();
 
-    /** Of the batch that is being gathered: what needs no cache. */
+    /** The bytes in the current batch that do not need caching. */
     private long bulkBytes;
 
-    /** Batches taken since the last large one, that included; 0 once one was not. */
+    /**
+     * The number of direct batches since the last large one, including it; 0 after a buffered
+     * batch.
+     */
     private int streak;
 
-    /** See {@code DeviceStore}; from any thread. */
+    /** See {@code DeviceStore.expectReads}. Thread-safe. */
     public void expectReads(MirrorId mirror, boolean expected) {
         if (expected) {
             unread.remove(mirror);
@@ -40,7 +47,7 @@ public final class CacheBypass {
         }
     }
 
-    /** The batch has one more change, with so many bytes of blocks. */
+    /** Counts a record with this payload size in the current batch. */
     public void recordAppend(MirrorId mirror, int bytes) {
         if (bytes >= LONG_RECORD_BYTES
                 && unread.merge(mirror, (long) bytes, Long::sum) > STREAM_BYTES) {
@@ -48,7 +55,9 @@ public final class CacheBypass {
         }
     }
 
-    /** Whether the batch, of so many bytes in all, goes past the cache; the next one begins. */
+    /**
+     * Returns whether the current batch should use direct I/O, and starts counting the next batch.
+     */
     boolean bypasses(int batchBytes) {
         boolean bulk = bulkBytes >= batchBytes - batchBytes / 8;
         bulkBytes = 0;

@@ -18,12 +18,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Stores the maps as they are at one position of the log, a little at a time, while changes go on.
+ * Stores the block maps as of one log position, so that recovery can start there and older segments
+ * can be freed. It runs in steps on the device thread, while writes continue.
  *
- * <p>Crash order: 1. every page that was dirty at the position is appended to the log, at the
- * latest just before it changes; 2. the parts of the indexes that say where; 3. the log is synced;
- * 4. the root that names those is replaced; 5. segments that only the old root needed become free.
- * A crash before 4 leaves the old root, and all that it needs.
+ * <p>Crash order:
+ *
+ * <ol>
+ *   <li>Append every map page that was dirty at the position, at the latest just before it changes
+ *       again.
+ *   <li>Append the index parts that locate those pages.
+ *   <li>Sync the log.
+ *   <li>Replace the root, which locates the index parts.
+ *   <li>Free the segments that only the old root needed.
+ * </ol>
+ *
+ * <p>A crash before step 4 leaves the old root and all the data that it needs.
  */
 public final class Checkpoint {
 
@@ -40,10 +49,10 @@ public final class Checkpoint {
     private boolean indexing;
     private boolean rooting;
 
-    /** A mirror as it was at the position, but for its maps, which are yet to be stored. */
+    /** A mirror's state at the checkpoint position, and its maps that have yet to be stored. */
     private record Subject(MapRoot.MirrorImage image, List<BlockMap> maps) {}
 
-    /** A part of the index of a map. */
+    /** One part of a map's index. */
     private record Part(BlockMap map, int number) {}
 
     public Checkpoint(Device device, LogTail tail, Durability durability) {
@@ -56,12 +65,12 @@ public final class Checkpoint {
         return running;
     }
 
-    /** Whether something waits to be stored: until then no map is given up. */
+    /** Returns whether pages or index parts remain to be stored. No map may be freed meanwhile. */
     public boolean storing() {
         return running && !rooting;
     }
 
-    /** Begins one of the state as it is now. */
+    /** Starts a checkpoint of the current state. */
     public void begin() {
         running = true;
         position = tail.position();
@@ -70,7 +79,7 @@ public final class Checkpoint {
             subjects.add(new Subject(mirror.image(), List.copyOf(mirror.versions.maps())));
         }
         for (BlockMap map : device.dropped) {
-            // Its blocks count as live until they are given up, after a crash, too.
+            // A dropped mirror's blocks count as live until they are reclaimed, even after a crash.
             subjects.add(new Subject(MapRoot.MirrorImage.dropped(map.owner()), List.of(map)));
         }
         for (MapPage page : device.cache.takeChanged()) {
@@ -81,7 +90,7 @@ public final class Checkpoint {
         }
     }
 
-    /** Stores some of what waits; hands the root over when nothing is left. */
+    /** Stores up to {@code count} pages or index parts, and submits the root after the last one. */
     public void step(int count) throws IOException {
         int left = count;
         for (; left > 0 && !pages.isEmpty(); left--) {
@@ -105,7 +114,9 @@ public final class Checkpoint {
         }
     }
 
-    /** Must come before a record of this mirror is appended: stores the pages that it changes. */
+    /**
+     * Stores the pending pages that a record will change. Call this before appending the record.
+     */
     void prepare(MirrorState mirror, LogRecord record) throws IOException {
         if (!storing()) {
             return;
@@ -122,7 +133,7 @@ public final class Checkpoint {
 
     private void store(MapPage page) throws IOException {
         if (!page.pending()) {
-            return; // it was, when it was about to change
+            return; // already stored by prepare()
         }
         BlockMap map = page.map();
         if (map.changesSuffice(page)) {
@@ -148,7 +159,10 @@ public final class Checkpoint {
         index.stored(part.number, at, bytes);
     }
 
-    /** Returns where the payload begins, of which {@code sum} is the checksum. */
+    /**
+     * Appends a map record whose payload has the checksum {@code sum}; returns the payload's
+     * offset.
+     */
     private long append(
             BlockMap map, RecordType type, int number, int count, byte[] payload, int sum)
             throws IOException {

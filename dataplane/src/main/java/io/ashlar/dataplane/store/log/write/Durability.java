@@ -15,8 +15,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Syncs: of the log for all who wait for it at once, and of the device's table when it changed. One
- * is under way at most; who comes meanwhile shares the next.
+ * Group commit. One sync makes the log, and a changed device table or checkpoint root, durable for
+ * all waiting requests. At most one sync is in flight, and requests that arrive meanwhile share the
+ * next. Runs on the device thread; the I/O itself is an {@link IoTask}.
  */
 public final class Durability {
 
@@ -45,44 +46,47 @@ public final class Durability {
         this.dirtyBytes = dirtyBytes;
     }
 
-    /** Answers when all that is appended now, and the table as it is now, is durable. */
+    /** Replies once the records appended so far and the current device table are durable. */
     public void await(Consumer<StoreAnswer> reply) {
         waiting.add(reply);
     }
 
-    /** Answers all that wait, but for those whose sync is under way. */
+    /** Fails the waiting requests, except those that the running sync covers. */
     public void fail(StoreAnswer.Failed failed) {
         waiting.forEach(reply -> reply.accept(failed));
         waiting.clear();
     }
 
-    /** The table in memory differs from the one on disk. */
+    /** Makes the next sync write the device table. */
     public void tableChanged() {
         tableChanged = true;
     }
 
-    /** The device is to take records of snapshots: the table has to say so first. */
+    /** Makes the next sync raise the table's version, which must precede any snapshot record. */
     public void expectSnapshots() {
         snapshots = true;
         tableChanged = true;
     }
 
-    /** Whether records of snapshots wait for the table. */
+    /** Returns whether snapshot records are waiting for the table's new version. */
     public boolean expectsSnapshots() {
         return snapshots && device.version < DeviceTable.SNAPSHOTS;
     }
 
-    /** Replaces the root once the log is durable as it is now; then calls {@code then}. */
+    /**
+     * Replaces the root once the records appended so far are durable, and calls {@code then}
+     * afterwards.
+     */
     void root(MapRoot newest, Runnable then) {
         root = Optional.of(new Root(newest.encode(device.version), device.version, then));
     }
 
-    /** How long each sync took. */
+    /** Returns the distribution of sync latencies. */
     public Latency.Counted syncs() {
         return syncs.counted();
     }
 
-    /** Whether somebody waits for one that could begin now. */
+    /** Returns whether a request waits for a sync that could start now. */
     public boolean awaited() {
         return !running && !waiting.isEmpty();
     }
@@ -91,7 +95,11 @@ public final class Durability {
         return running;
     }
 
-    /** Begins a sync if one is due; the tail has been flushed, {@code written} bytes of late. */
+    /**
+     * Starts a sync if one is due. The log tail must be flushed.
+     *
+     * @param written the bytes written since the previous call
+     */
     public void start(long written) throws IOException {
         dirty += written;
         boolean requested = !waiting.isEmpty() || tableChanged || root.isPresent();
@@ -142,9 +150,15 @@ public final class Durability {
         }
 
         /**
-         * Crash order: 1. the log; 2. the mark that says so; 3. the table, which may speak of what
-         * the log holds; 4. the root, which names parts of indexes in the log, and leaves out
-         * mirrors that the table no longer has.
+         * Writes in crash order.
+         *
+         * <ol>
+         *   <li>Sync the log.
+         *   <li>Write the mark that records this.
+         *   <li>Replace the table, which may refer to the log's content.
+         *   <li>Replace the root, which points into the log and omits mirrors that the table no
+         *       longer has.
+         * </ol>
          */
         @Override
         public void run() throws IOException {

@@ -20,25 +20,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The writing end of the log. Records gather in one buffer, which is written when it is full and at
- * {@link #flush}. A flush pads the last record to the disk's unit, so that no unit is written again
- * once it may have been synced: a torn write then harms nothing that was durable.
+ * Appends records to the log, on the device thread. Records collect in a buffer, which is written
+ * when it is full and at {@link #flush}. A flush pads the last record to a sector boundary. A
+ * sector that may have been synced is thus never rewritten, and a torn write cannot damage durable
+ * data.
  *
- * <p>A batch that goes past the page cache ({@link CacheBypass}) is only queued for the disk.
+ * <p>A batch that {@link CacheBypass} selects is submitted with direct I/O, and is still in flight
+ * when the flush returns.
  *
- * <p>With {@code aheadBytes} zeros go out beyond the log's end, where nothing is yet: with each
- * write, up to the end of the page, and into space that the file system has never written, before a
- * small sync, because each sync there costs it a commit of its own journal.
+ * <p>If {@code aheadBytes} is positive, zeros are written beyond the end of the log. Each buffered
+ * write fills its last page. Before a small sync, space that was never written is zeroed ahead,
+ * because each sync into such space forces a file system journal commit.
  */
 public final class LogTail {
 
     private static final int PAGE = BatchMemory.PAGE;
     private static final byte[] ZEROS = new byte[PAGE];
 
-    /** A sync of more than this is not made faster by preparing the space of the next. */
+    /** Zeroing ahead does not speed up syncs that are larger than this. */
     private static final long SMALL_SYNC = 64 << 10;
 
-    /** No mirror has birth 0: whoever reads the log passes it by. */
+    /** A record that every reader ignores, because no mirror has birth 0. */
     private static final LogRecord FILLER =
             new LogRecord(
                     RecordType.ZERO, true, new Owner(1, 0), Position.START, 0, 1, 0, new byte[0]);
@@ -69,7 +71,7 @@ public final class LogTail {
 
     private record Staged(LogRecord record, int payloadBytes, int start, int bytes, long number) {}
 
-    /** Goes on after the record {@code number - 1} of the segment with generation previous. */
+    /** Creates a writer that continues the log at {@code from}, by default in a new segment. */
     public LogTail(
             Device device,
             LongSupplier salts,
@@ -93,40 +95,40 @@ public final class LogTail {
         this.durable = from.number() - 1;
     }
 
-    /** Goes on at this place, behind the last record, and not in a fresh segment. */
+    /** Continues at this offset behind the last record, instead of in a new segment. */
     public void resumeAt(long at) {
         segment = segments.of(at - 1);
         bufferAt = at;
     }
 
-    /** To be told of changes once they are appended. */
+    /** Returns the direct I/O selector, which must be told of each appended change. */
     public CacheBypass bypass() {
         return bypass;
     }
 
-    /** Number of the next record. */
+    /** Returns the number of the next record. */
     public long number() {
         return number;
     }
 
-    /** Where the next record will lie, if it fits; for a checkpoint's start. */
+    /** Returns the current end of the log. */
     public LogPosition position() {
         return new LogPosition(previous, previousEnd, number);
     }
 
-    /** Bytes written since the last call. */
+    /** Returns the bytes written since the previous call. */
     public long takeWritten() {
         long bytes = written;
         written = 0;
         return bytes;
     }
 
-    /** Bytes that were queued for direct I/O so far; from any thread. */
+    /** Returns the bytes submitted with direct I/O so far. Thread-safe. */
     public long directBytes() {
         return directBytes.get();
     }
 
-    /** Notes that all records up to {@code through} are on stable storage. */
+    /** Records that all records up to {@code through} are on stable storage. */
     void durable(long through) {
         durable = through;
     }
@@ -135,24 +137,24 @@ public final class LogTail {
         return durable;
     }
 
-    /** The longest record that a segment holds. */
+    /** Returns the length of the longest record that fits into a segment. */
     public int maxRecordBytes() {
         return superblock.segmentBytes() - superblock.unit();
     }
 
-    /** Bytes left in the segment that is being written. */
+    /** Returns the unused bytes in the current segment. */
     public long remainingBytes() {
         return segment < 0 ? 0 : segments.start(segment) + superblock.segmentBytes() - end();
     }
 
-    /** Whether {@code at} is in the buffer, not yet in the file. */
+    /** Returns whether the offset is in the buffer, and not yet in the file. */
     public boolean buffered(long at) {
         return segment >= 0 && at >= bufferAt && at < end();
     }
 
     /**
-     * Whether {@code at} may not be in the file yet; from any thread, for a place that it found in
-     * a map. Places of the next segment, which is hardly ever in use, count as well.
+     * Returns whether an offset found in a map may not be in the file yet. Thread-safe. It errs
+     * towards true for offsets in the following segment, which is rarely in use.
      */
     public boolean maybeUnwritten(long at) {
         long from = unwritten;
@@ -163,15 +165,15 @@ public final class LogTail {
         return bufferAt + buffer.position();
     }
 
-    /** Longest form of a record: padded to the unit. */
+    /** Returns a record's maximum length, with padding to a sector boundary. */
     public long paddedBytes(int bodyBytes, int payloadBytes) {
         long unit = superblock.unit();
         return (RecordFrame.unpadded(bodyBytes, payloadBytes) + unit - 1) / unit * unit;
     }
 
     /**
-     * Stages a record, in a new segment if it must; returns where it begins. The caller has seen to
-     * it that a segment is free.
+     * Appends a record and returns its offset. Starts a new segment if necessary; the caller must
+     * ensure that one is free.
      */
     long append(LogRecord record, byte[] payload) throws IOException {
         long padded = paddedBytes(record.body().length, payload.length);
@@ -190,7 +192,7 @@ public final class LogTail {
                     "a record of " + padded + " bytes is too large for a log segment");
         }
         long at = end();
-        unwritten = bufferAt; // before a map says that something lies there
+        unwritten = bufferAt; // publish before any map points here
         if (padded > buffer.remaining()) {
             stream(record, payload, (int) padded);
         } else {
@@ -215,7 +217,7 @@ public final class LogTail {
                 buffer, record, segments.salt(segment), number, durable, payloadBytes, recordBytes);
     }
 
-    /** A record longer than the buffer, which is empty now, goes through it in pieces. */
+    /** Writes a record that is longer than the buffer in pieces. The buffer must be empty. */
     private void stream(LogRecord record, byte[] payload, int padded) throws IOException {
         long end = end() + padded;
         header(record, payload.length, padded, number);
@@ -242,17 +244,19 @@ public final class LogTail {
         }
     }
 
-    /** Writes all that is staged. When it returns, a crash of the process loses none of it. */
+    /** Writes the buffered records. On return they would survive a process crash. */
     public void flush() throws IOException {
         flushBefore(0);
     }
 
-    /** Leaves room in the segment for the next record, of so many bytes. */
+    /**
+     * Flushes, and limits the padding so that a record of {@code nextBytes} still fits the segment.
+     */
     private void flushBefore(long nextBytes) throws IOException {
         if (buffer.position() == 0) {
             return;
         }
-        // File systems let a direct write wait for all others if it shares a block.
+        // File systems serialize a direct write behind all others if it shares a block with one.
         int toPage = (int) (-end() & (Math.max(PAGE, superblock.unit()) - 1));
         if (bypass.bypasses(buffer.position())
                 && last.isPresent()
@@ -287,12 +291,12 @@ public final class LogTail {
         }
     }
 
-    /** Through the page cache, which waits for all that was queued. */
+    /** Writes the buffer through the page cache, which first waits for all direct writes. */
     private void writeOut() throws IOException {
         int bytes = buffer.position();
         if (aheadBytes > 0) {
             buffer.limit(buffer.capacity());
-            // Fill the last page: the kernel would have to read a page that is written in part.
+            // Fill the last page, or the kernel would have to read it from the disk first.
             zeros((int) (-end() & (PAGE - 1)));
         }
         log.write(buffer.flip(), bufferAt);
@@ -307,12 +311,12 @@ public final class LogTail {
         unwritten = Long.MAX_VALUE;
     }
 
-    /** Returns when the disk has ended all that was queued, and throws if any of it is lost. */
+    /** Waits for all direct writes, and throws if any was lost. */
     public void awaitQueued() throws IOException {
         uncached.settle();
     }
 
-    /** Before a sync: sees to it that the next small one finds space that was written before. */
+    /** Called before a sync. Zeroes space ahead, so that later small syncs find written space. */
     void prepare(long syncing) throws IOException {
         if (syncing <= SMALL_SYNC && prepared - end() < aheadBytes / 4) {
             long segmentEnd = segments.start(segment) + superblock.segmentBytes();
@@ -320,7 +324,7 @@ public final class LogTail {
         }
     }
 
-    /** What is left of a segment that is used for the first time: a later use finds it written. */
+    /** Zeroes the rest of a segment at its first use, so that later uses find written space. */
     private void zeroSegmentEnd() throws IOException {
         if (segment >= 0 && prepared != Long.MAX_VALUE && remainingBytes() <= 4L * aheadBytes) {
             zerosUpTo(segments.start(segment) + superblock.segmentBytes());
@@ -335,26 +339,29 @@ public final class LogTail {
         prepared = to;
     }
 
-    /** The segment that is being written; negative before the first. */
+    /** Returns the current segment, or a negative number before the first. */
     public int segment() {
         return segment;
     }
 
     /**
-     * Whether something is durable that was appended since the device was opened. From then on no
-     * recovery needs the headers of segments that an earlier crash left behind.
+     * Returns whether a record appended since the device was opened is durable. From then on,
+     * recovery no longer needs the segment headers that an earlier crash left behind.
      */
     public boolean hasDurableRecord() {
         return durable >= firstNumber;
     }
 
-    /** Goes on in the lowest free segment, with a record: no segment is without one. */
+    /** Switches to the lowest free segment. Appends a filler, because no segment may be empty. */
     public void moveToLowestFree() throws IOException {
         nextSegment();
         long _ = append(FILLER, new byte[0]);
     }
 
-    /** Ends the segment and begins a free one; its header goes out with its first records. */
+    /**
+     * Closes the current segment and starts a free one. The header is written with its first
+     * records.
+     */
     private void nextSegment() throws IOException {
         flush();
         zeroSegmentEnd();

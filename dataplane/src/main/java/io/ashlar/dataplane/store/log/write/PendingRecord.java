@@ -20,9 +20,9 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * A record about to be appended: its meaning and its payload.
+ * A log record with its payload, ready to be appended.
  *
- * @param payload whole blocks, shared with whoever sent them
+ * @param payload whole blocks; the array is shared with the sender
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record PendingRecord(LogRecord record, byte[] payload) {
@@ -30,9 +30,9 @@ public record PendingRecord(LogRecord record, byte[] payload) {
     private static final byte[] NO_PAYLOAD = {};
 
     /**
-     * Of what a journal takes.
+     * Converts a journal record to its log form.
      *
-     * @param reservedPages pages for which room is set aside because it brings snapshots
+     * @param reservedPages the number of map pages to reserve if the record adds snapshots
      */
     public static PendingRecord of(MirrorState mirror, JournalRecord record, int reservedPages) {
         Owner owner = mirror.row.owner();
@@ -55,7 +55,7 @@ public record PendingRecord(LogRecord record, byte[] payload) {
         };
     }
 
-    /** The snapshots that a mirror keeps from now on. */
+    /** Creates a KEEP record, which lists the snapshots that a mirror retains. */
     public static PendingRecord keep(Owner owner, List<Cut> cuts) {
         ByteWriter body = new ByteWriter(cuts.size() * SnapshotPointsBody.CUT_BYTES);
         SnapshotPointsBody.encode(cuts, body);
@@ -64,7 +64,7 @@ public record PendingRecord(LogRecord record, byte[] payload) {
                 NO_PAYLOAD);
     }
 
-    /** Whether only a device of version {@code DeviceTable.SNAPSHOTS} may hold it. */
+    /** Returns whether the record needs a device of version {@link DeviceTable#SNAPSHOTS}. */
     public boolean needsSnapshotFormat() {
         return switch (record.type()) {
             case CUT, KEEP -> true;
@@ -84,7 +84,7 @@ public record PendingRecord(LogRecord record, byte[] payload) {
         return new LogRecord(type, false, owner, position, 0, count, 0, reservedPages, body);
     }
 
-    /** Says nothing of snapshots where there are none and are to be none. */
+    /** Omits the snapshot list if it is empty before and after, so that the old format suffices. */
     private static PendingRecord resync(
             MirrorState mirror, JournalRecord.ResyncStart start, int reservedPages) {
         byte[] stale = StaleBody.encode(start.stale());

@@ -18,14 +18,14 @@ import io.ashlar.dataplane.store.log.state.TailIndex;
 import java.nio.ByteBuffer;
 
 /**
- * The one way in which a mirror's state changes: a record that lies at a place in the log is
- * applied. The same code runs when the record is appended and when recovery finds it again.
+ * Applies a log record to a mirror's in-memory state. The same code runs when the record is
+ * appended and when recovery reads it, so both produce the same state.
  */
 public final class Replay {
 
     private Replay() {}
 
-    /** Applies a record of this mirror that begins at byte {@code at} of the log. */
+    /** Applies a record of this mirror that starts at log offset {@code at}. */
     public static void apply(MirrorState mirror, LogRecord record, long at) {
         long payloadAt = at + RecordFrame.payloadOffset(record.body().length);
         switch (record.type()) {
@@ -75,7 +75,7 @@ public final class Replay {
         sequenced(mirror, record, at);
     }
 
-    /** A write does not bring what snapshots need of a stale block: only a copy does. */
+    /** With snapshots, a written block stays stale, because only a copy brings its old versions. */
     private static void changed(MirrorState mirror, LogRecord record, long at) {
         if (mirror.versions.cuts().isEmpty()) {
             mirror.stale.remove(new BlockRange(record.first(), record.blocks()));
@@ -94,7 +94,9 @@ public final class Replay {
         return TailIndex.entry(at, record.body().length / Integer.BYTES);
     }
 
-    /** The last of a block's versions is what it holds, those before are for snapshots. */
+    /**
+     * A block's last entry is its current version. Earlier entries are old versions for snapshots.
+     */
     private static void copy(MirrorState mirror, LogRecord record, long payloadAt) {
         if (record.blocks() == 0) {
             return;
@@ -142,8 +144,9 @@ public final class Replay {
     }
 
     /**
-     * A checkpoint stored the page as it is at this place of the log. If that never ended, because
-     * the process did, the next need not store it again, and finds space for the others.
+     * Adopts a map page that an interrupted checkpoint stored, if it matches the page in memory.
+     * The next checkpoint then need not store it again, and has enough space for the remaining
+     * pages.
      */
     private static void stored(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.versions.map(record.layer());
@@ -156,7 +159,7 @@ public final class Replay {
         }
     }
 
-    /** The same for what changed of a page since it was stored whole. */
+    /** Adopts a page delta that an interrupted checkpoint stored. */
     private static void storedChanges(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.versions.map(record.layer());
         MapPage page = map == null ? null : map.loaded((int) record.first());
@@ -168,7 +171,7 @@ public final class Replay {
         }
     }
 
-    /** And for a part of the index. */
+    /** Adopts an index part that an interrupted checkpoint stored. */
     private static void storedIndex(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.versions.map(record.layer());
         if (map == null) {
@@ -182,7 +185,7 @@ public final class Replay {
         }
     }
 
-    /** Whether a record of a map, whose body is a checksum, has these bytes. */
+    /** Returns whether these bytes match the checksum in a map record's body. */
     private static boolean isPayload(LogRecord record, byte[] bytes) {
         return record.fields().getInt() == Checksum.of(bytes, 0, bytes.length);
     }
@@ -197,7 +200,7 @@ public final class Replay {
             mirror.versions.retainOnly(
                     SnapshotPointsBody.decode(body.position(staleBytes), cuts), record.layer());
         }
-        // What it held before is no history that anyone could be rolled forward with.
+        // The mirror's earlier changes can no longer be used to roll another mirror forward.
         mirror.tail.restart(record.position().seq() + 1);
         mirror.floor = record.position().seq();
     }

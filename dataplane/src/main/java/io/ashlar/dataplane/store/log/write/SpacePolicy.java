@@ -8,37 +8,40 @@ import io.ashlar.dataplane.store.log.state.MapPageCache;
 import io.ashlar.dataplane.store.log.state.Segments;
 
 /**
- * Who may still append. Of the segments, some are held back from new data, so that trims, zeros,
- * repairs and above all the cleaner and its checkpoints always go on (P8). Of the rest three
- * sixteenths stay dead or free: with fewer, every write would cost the moving of many, and storing
- * the maps that the cleaner changes as much as it gains.
+ * Decides whether a record may be appended, and reports the device's free space. Runs on the device
+ * thread.
  *
- * <p>Less is told than is admitted. A change that has its seq cannot be refused any more without
- * harm to its volume, and while it was on its way other volumes' changes and the maps of all of
- * them took of the same room: the margin is theirs. Copies to a returning mirror stay out of it.
+ * <p>Some segments are withheld from new data, so that trims, zeroing, repairs, the cleaner and
+ * checkpoints can always proceed (protocol.md, P8). Live data may fill 13/16 of the rest. At a
+ * higher utilization, write amplification would be large, and storing the changed maps would cost
+ * as much space as cleaning gains.
+ *
+ * <p>The reported free space is lower than the admitted space by a margin. Refusing a change that
+ * already has its seq harms its volume, and other volumes may consume the space while the change is
+ * in flight. The margin absorbs such changes. Resync copies may not use it.
  */
 public final class SpacePolicy {
 
     private static final int CLEANER_SEGMENTS = 3;
 
-    /** Of those, what trims, zeros and repairs leave alone, too. */
+    /** The part of the reserve that trims, zeroing and repairs may not use either. */
     private static final int CLEANER_ONLY_SEGMENTS = 2;
 
-    /** The margin is this part of the capacity, but for very large devices. */
+    /** The margin is the capacity divided by this, up to {@link #LARGEST_MARGIN}. */
     private static final int MARGIN_DIVISOR = 32;
 
-    /** Enough for 256 volumes with the longest change on its way, each counted twice. */
+    /** Enough for 256 volumes with a maximum-size change in flight, each counted twice. */
     private static final long LARGEST_MARGIN = 512L << 20;
 
-    /** What a block costs in the log when it is moved: itself, its entry, its share of a header. */
+    /** The log bytes needed to move a block: its data, its entry and its share of a header. */
     private static final long BLOCK_COST = Blocks.SIZE + 128;
 
-    /** What a part of an index costs beside what it says of its pages. */
+    /** The log bytes that an index part needs in addition to its entries. */
     private static final long PART_COST = 128;
 
     private static final long MAX_PART_BYTES = (long) MapIndex.PAGES * MapIndex.STORED_BYTES;
 
-    /** The part of a segment that may stay unused, because the next record is longer. */
+    /** The fraction of a segment that may stay unused because the next record does not fit. */
     private static final double WASTE = 0.15;
 
     private static final long LARGEST_HEADROOM = 1L << 30;
@@ -63,8 +66,8 @@ public final class SpacePolicy {
     }
 
     /**
-     * Whether there is space for a record of this padded length, and behind it what the next
-     * checkpoint stores and what is held back.
+     * Returns whether the log has space for a record now, while leaving enough for the next
+     * checkpoint and the reserve.
      */
     public boolean fits(RecordType type, long paddedBytes) {
         long remaining = paddedBytes <= tail.remainingBytes() ? tail.remainingBytes() : 0;
@@ -74,7 +77,7 @@ public final class SpacePolicy {
 
     private int heldBack(RecordType type) {
         return switch (type) {
-            case WRITE, COPY -> reserve - 1; // the last one was free when it was begun
+            case WRITE, COPY -> reserve - 1; // the current segment counts as one
             case ZERO, RESYNC, REPAIR, CUT, KEEP -> CLEANER_ONLY_SEGMENTS;
             case RELOCATE, TAIL, MAP_PAGE, MAP_CHANGES, MAP_INDEX -> 0;
         };
@@ -84,7 +87,7 @@ public final class SpacePolicy {
         return (long) count * segments.segmentBytes();
     }
 
-    /** What storing all pages that differ from what is stored will take. */
+    /** Returns the log bytes that the next checkpoint needs for the dirty map pages. */
     private long checkpointBytes() {
         long parts = maps.maxDirtyParts();
         long all = parts * PART_COST + segments.mapPages() * MapIndex.STORED_BYTES;
@@ -92,17 +95,16 @@ public final class SpacePolicy {
     }
 
     /**
-     * How many free segments must be there whatever the file system has left: what is held back,
-     * what the next checkpoint stores, and what changes take that were on their way when it ran
-     * out.
+     * Returns the number of free segments to preallocate in the file system. They cover the
+     * reserve, the next checkpoint, and the changes in flight when the file system fills up.
      */
     public int segmentsToPreallocate() {
         return reserve + 1 + (int) ((margin + checkpointBytes()) / segments.segmentBytes() + 1);
     }
 
     /**
-     * On a copy-on-write file system free segments are no free space. There the device keeps enough
-     * for the changes in flight and the cleaner, and is full while any of that is missing.
+     * On a copy-on-write file system, even a free segment needs new space. Keeps headroom for the
+     * changes in flight and the cleaner; the device reports no free space while any is missing.
      */
     public void keepHeadroom(DeviceFile log) {
         long bytes = margin + bytesOf(CLEANER_SEGMENTS + 1);
@@ -110,10 +112,10 @@ public final class SpacePolicy {
     }
 
     /**
-     * Whether what is live leaves room for a record. Where the file system ran out, those that come
-     * were admitted before.
+     * Returns whether the live data limit allows a record. If the file system has filled up, all
+     * writes are admitted, because their coordinators saw free space when they sent them.
      *
-     * @param liveBytesAdded bytes of the blocks that will be live by it and were not before
+     * @param liveBytesAdded the live bytes that the record adds
      */
     public boolean admits(RecordType type, long liveBytesAdded) {
         return switch (type) {
@@ -125,7 +127,7 @@ public final class SpacePolicy {
         };
     }
 
-    /** Whether it could fit if cleaning gained all there is: else it need not wait for that. */
+    /** Returns whether the record could fit after ideal cleaning. If not, waiting is pointless. */
     public boolean couldFit(RecordType type, long paddedBytes) {
         long most = (long) (segments.count() - heldBack(type)) * tail.maxRecordBytes();
         return type != RecordType.WRITE
@@ -134,9 +136,9 @@ public final class SpacePolicy {
     }
 
     /**
-     * A change found no segment, and cleaning gains none: until one is free, or as much as one
-     * holds was given back, there is no room, whatever the counts say. Else each volume would learn
-     * of it by a refusal of its own.
+     * Records that a change did not fit and cleaning gains nothing. The device then reports no free
+     * space until a segment is freed or a segment's worth of data is deleted. Otherwise each volume
+     * would find out only through a refused write.
      */
     public void markStuck() {
         keptWhenStuck = segments.keptBlocks();
@@ -150,54 +152,56 @@ public final class SpacePolicy {
         return keptWhenStuck != NOT_STUCK;
     }
 
-    /** How many segments hold what is live with ease: each half full, and a few to clean into. */
+    /**
+     * Returns the size of the log's front: enough half-full segments for the live data, plus a few
+     * for cleaning.
+     */
     public int front() {
         long loose = 2 * segments.keptBlocks() * BLOCK_COST / tail.maxRecordBytes();
         return (int) Math.min(segments.planned(), loose + CLEANER_SEGMENTS + 1);
     }
 
-    /** Whether cleaning is due. */
+    /** Returns whether free segments are so few that cleaning is due. */
     public boolean isShort() {
         return segments.free() < reserve + Math.max(2, segments.count() / 32);
     }
 
-    /** Whether a write may soon have to wait for the cleaner. */
+    /** Returns whether writes may soon have to wait for the cleaner. */
     public boolean isVeryShort() {
         return segments.free() <= reserve + Math.max(1, segments.count() / 128);
     }
 
     /**
-     * How full a segment may be that the cleaner begins to empty, as a part of it; below 0 if there
-     * is space for none. It appends what is live, of which each block may belong to another page of
-     * a map, and has the pages of maps stored anew that fill the rest; all this must find space
-     * before the segment is free.
+     * Returns the highest utilization of a segment that the cleaner may start on; negative if there
+     * is space for none. Its live blocks, the map pages that they dirty, and the map pages stored
+     * in it must all fit into the log before the segment is freed.
      */
     public double maxVictimUtilization() {
         double spare = bytesOf(segments.free()) + tail.remainingBytes() - checkpointBytes();
         return spare / segments.segmentBytes() - 1 - WASTE;
     }
 
-    /** Whether so many pages wait to be stored that they take much of what is free. */
+    /** Returns whether storing the dirty map pages would take over half of the free segments. */
     public boolean needsCheckpoint() {
         return checkpointBytes() * 2 > bytesOf(Math.max(1, segments.free() - 1));
     }
 
-    /** How many segments are emptied before a checkpoint frees them together. */
+    /** Returns the number of segments to clean before one checkpoint frees them together. */
     public int emptiedBeforeCheckpoint() {
         return Math.max(1, segments.count() / 32);
     }
 
-    /** Bytes of blocks that mirrors may still be given before the device is full. */
+    /** Returns the reported free space in bytes of block data, excluding the margin. */
     public long availableBytes() {
         return stuck() || !hasHeadroom ? 0 : Math.max(0, admittedBytes() - margin);
     }
 
-    /** For how many pages of old versions room can be set aside, the margin left alone. */
+    /** Returns the number of map pages for old versions that can be reserved outside the margin. */
     public long availablePages() {
         return Segments.pagesOf(availableBytes() >> Blocks.SHIFT);
     }
 
-    /** Bytes of blocks for which there is room, the margin included; negative if overdrawn. */
+    /** Returns the free space including the margin. It is negative if the limit is exceeded. */
     private long admittedBytes() {
         long usable = (long) (segments.count() - reserve) * tail.maxRecordBytes() / 16 * 13;
         long available = usable - segments.keptBlocks() * BLOCK_COST;

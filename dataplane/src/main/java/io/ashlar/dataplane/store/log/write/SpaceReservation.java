@@ -6,10 +6,10 @@ import java.io.IOException;
 import java.util.function.IntSupplier;
 
 /**
- * The space under the log. The file system may have less left than the device was promised, for
- * others use it too. So space is taken from it ahead of the log; when there is none to take, the
- * device is as large as what it has, and full like any other: changes on their way still find what
- * was taken, new ones are refused, and it grows again as soon as the file system has space (P8).
+ * Preallocates file system space ahead of the log. The file system may be shared, and so may fill
+ * up before the device does. The device then shrinks to the space it has and behaves as full:
+ * changes in flight use the preallocated space, and new ones are refused. It grows again when the
+ * file system has space (protocol.md, P8). Runs on the device thread.
  */
 public final class SpaceReservation {
 
@@ -19,24 +19,31 @@ public final class SpaceReservation {
     private int preallocated;
     private boolean scarce;
 
-    /** Keeps space for {@code ahead} free segments, from the first call of {@link #extend} on. */
+    /**
+     * Creates a reservation of {@code ahead} free segments, starting with the first {@link
+     * #extend}.
+     */
     public SpaceReservation(DeviceFile log, Segments segments, IntSupplier ahead) {
         this.log = log;
         this.segments = segments;
         this.ahead = ahead;
-        // Some file systems, when full, refuse to set aside again what they have given already.
+        // Start from the allocated size: some full file systems refuse to preallocate a range
+        // again.
         long given = log.reserved() / segments.segmentBytes();
         this.preallocated = Math.clamp(given, segments.usedUpTo(), segments.planned());
     }
 
-    /** The same between two of its calls: while space is scarce only those ask for more. */
+    /** Like {@link #extend}, but does nothing while the file system is known to be full. */
     public void extendUnlessScarce() throws IOException {
         if (!scarce) {
             extend();
         }
     }
 
-    /** To be called before the log goes on. Costs nothing while enough is taken. */
+    /**
+     * Preallocates more segments if needed. Call this before writing. It does no I/O if there are
+     * enough.
+     */
     public void extend() throws IOException {
         int before = preallocated;
         boolean refused = false;
@@ -50,7 +57,9 @@ public final class SpaceReservation {
         }
     }
 
-    /** Gives back all behind so many segments. The log is longer, and nothing there is in use. */
+    /**
+     * Truncates the log to {@code count} segments. It must be longer, and the rest must be unused.
+     */
     public void truncateTo(int count) throws IOException {
         log.truncate(segments.start(count));
         preallocated = Math.min(preallocated, count);
@@ -59,7 +68,7 @@ public final class SpaceReservation {
         }
     }
 
-    /** While space is scarce one is tried each time, else nobody would learn of its end. */
+    /** While the file system is full, each call tries one segment, to detect when space returns. */
     private boolean wantsMore(int before) {
         int free = segments.free() - (segments.count() - preallocated);
         return free < ahead.getAsInt() || (scarce && preallocated == before);
