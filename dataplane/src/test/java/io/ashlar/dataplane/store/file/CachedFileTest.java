@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads of what the page cache has, and of what it has not. */
+/** Tests non-blocking reads of cached and uncached ranges. */
 final class CachedFileTest {
 
     private static final int SIZE = 4 << 20;
@@ -71,7 +71,7 @@ final class CachedFileTest {
                 Arrays.copyOfRange(content, SIZE - 4096, SIZE), Arrays.copyOf(found, 4096));
     }
 
-    /** What is not there stays so however often it is asked for, until it is fetched. */
+    /** Repeated reads of an uncached range must not load it. Only a fetch does. */
     @Test
     void onlyFetchStartsDiskIo() throws Exception {
         try (CachedFile cached = open()) {

@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads that go to the disk though the page cache has it all. */
+/** Tests that direct reads reach the disk even when the data is cached. */
 class DirectReaderTest {
 
     private static final Path IO = Path.of("/proc/thread-self/io");
@@ -69,7 +69,7 @@ class DirectReaderTest {
             channel.force(false);
             long cached = bytesFromDisk(() -> channel.read(ByteBuffer.allocate(SIZE), 0));
             long direct = bytesFromDisk(() -> reader.read(ByteBuffer.allocate(SIZE), 0));
-            // A class that is loaded meanwhile counts too.
+            // Class loading during the read counts as disk I/O too.
             assertTrue(cached < SIZE, cached + " bytes came from the disk, not from the cache");
             assertTrue(direct >= SIZE, direct + " bytes came from the disk");
         }
@@ -79,7 +79,10 @@ class DirectReaderTest {
         int read() throws IOException;
     }
 
-    /** How many bytes this thread had fetched from a disk meanwhile, as the kernel counts them. */
+    /**
+     * Returns the bytes that this thread read from a disk during the call, as the kernel counts
+     * them.
+     */
     private static long bytesFromDisk(Reading reading) throws IOException {
         long before = readBytes();
         assertEquals(SIZE, reading.read());

@@ -11,7 +11,7 @@ final class DirectWritePolicyTest {
 
     private final DirectWritePolicy policy = new DirectWritePolicy();
 
-    /** How many of so many writes of 1 MiB go past the cache. */
+    /** Returns how many of these 1 MiB writes use direct I/O. */
     private int direct(int writes, Duration each) {
         int direct = 0;
         for (int i = 0; i < writes; i++) {

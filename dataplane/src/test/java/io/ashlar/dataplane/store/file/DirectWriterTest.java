@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** On a disk that ends a write only when it is waited for, the newest first. */
+/**
+ * Tests the direct writer on a fake queue that completes writes only when awaited, newest first.
+ */
 final class DirectWriterTest implements WriteQueue {
     private static final int BYTES = 4096;
 
@@ -156,7 +158,7 @@ final class DirectWriterTest implements WriteQueue {
         assertThrows(IOException.class, writer::settle);
     }
 
-    /** The first to hear of it may be a reader, and keep it to itself. */
+    /** A reader may be the first to see the error, and may swallow it. */
     @Test
     void aWriteThatIsLostFailsEveryLaterSync() throws IOException {
         outcomes.put(0L, -5L);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One real file, written through the page cache and past it. */
+/** Tests mixed buffered and direct writes to a real file. */
 final class UncachedWritesTest {
     private static final int SIZE = 8 << 20;
     private static final int UNIT = 512;
@@ -62,7 +62,10 @@ final class UncachedWritesTest {
         assertArrayEquals(Arrays.copyOfRange(model, from, to), found.array());
     }
 
-    /** Later rounds are as a recycled segment: a reader keeps fetching what is about to go. */
+    /**
+     * Later rounds resemble a reused segment: a reader keeps caching data that is about to be
+     * replaced.
+     */
     @Test
     void readersSeeTheLastWriteWhicheverWayItWent() throws IOException {
         AtomicBoolean writing = new AtomicBoolean(true);
@@ -108,7 +111,7 @@ final class UncachedWritesTest {
         }
     }
 
-    /** The cache is filled with the old bytes while the new ones are on their way. */
+    /** Loads the old data into the page cache while the direct write is in flight. */
     @Test
     void theCacheNeverShowsWhatAQueuedWriteReplaces() throws IOException {
         CachedBytes cache = file.cached(SIZE).orElseThrow();
@@ -126,7 +129,7 @@ final class UncachedWritesTest {
         assertArrayEquals(Arrays.copyOfRange(model, MOST / 2, MOST / 2 + found.length), found);
     }
 
-    /** As on a disk with larger sectors. */
+    /** Simulates a disk with larger sectors. */
     @Test
     void whatDirectIoRefusesGoesThroughTheCacheAndFreesNoSpace() throws IOException {
         assertTrue(file.reserve(0, SIZE));
@@ -136,7 +139,7 @@ final class UncachedWritesTest {
         assertTrue(file.reserved() >= reserved, file.reserved() + " of " + reserved);
     }
 
-    /** As when a disk is mounted over the directory. */
+    /** This happens when a disk is mounted over the directory. */
     @Test
     void aNewFileAtTheSamePathIsNotWritten() throws IOException {
         Files.move(directory.resolve("log"), directory.resolve("moved"));

@@ -17,15 +17,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A device on one thread: its sync is done when the test says so. */
+/** A single-threaded device for tests. The test decides when a sync completes. */
 final class BenchDevice implements IoTaskRunner {
 
     static final LogOptions OPTIONS = new LogOptions(8 << 10, 48 << 10, 96 << 10, 0, 6, 1);
 
-    /** The same with zeros written ahead, and so few pages that changes wait for checkpoints. */
+    /** Options with zeroing ahead, and with so few map pages that writes wait for checkpoints. */
     static final LogOptions AHEAD = new LogOptions(8 << 10, 48 << 10, 96 << 10, 16 << 10, 3, 1);
 
-    /** Tests leave tens of thousands of them behind, each with memory outside the heap. */
+    /** Frees the off-heap memory of the tens of thousands of devices that tests abandon. */
     private static final Cleaner LEFT_BEHIND = Cleaner.create();
 
     private final DeviceCore core;
@@ -48,7 +48,7 @@ final class BenchDevice implements IoTaskRunner {
         return core.recovered();
     }
 
-    /** What is in it. */
+    /** Returns the in-memory state. */
     Device device() {
         return device;
     }
@@ -57,12 +57,15 @@ final class BenchDevice implements IoTaskRunner {
         core.expectReads(mirror, false);
     }
 
-    /** Reads past the device's thread. */
+    /** Creates the read path that bypasses the device thread. */
     FastPathReads fastPathReads(DiskReads disk, FastPathReads.Fallback fallback) {
         return core.fastPathReads(disk, fallback);
     }
 
-    /** Asks; answers come in the list, at once or after {@link #flush} or {@link #sync}. */
+    /**
+     * Submits a request. Its reply appears in the list at once, or after {@link #flush} or {@link
+     * #sync}.
+     */
     List<StoreAnswer> ask(MirrorId mirror, StoreRequest request) {
         List<StoreAnswer> answers = new ArrayList<>(1);
         core.submit(mirror, request, answers::add);
@@ -74,23 +77,23 @@ final class BenchDevice implements IoTaskRunner {
         core.runBackgroundStep();
     }
 
-    /** Does the sync that is under way, if any, and takes it in. */
+    /** Runs and completes the pending sync, if there is one. */
     void sync() {
         Optional.ofNullable(syncs.poll()).ifPresent(this::execute);
         flush();
     }
 
-    /** What it says it has room for. */
+    /** Returns the reported free space. */
     long roomBytes() {
         return core.availableBytes();
     }
 
-    /** Whether requests wait for space. */
+    /** Returns whether requests are waiting for space. */
     boolean parked() {
         return core.parked();
     }
 
-    /** Asks, and does everything until the answer is there. */
+    /** Submits a request, and runs the device until it replies. */
     StoreAnswer settle(MirrorId mirror, StoreRequest request) {
         List<StoreAnswer> answers = ask(mirror, request);
         for (int i = 0; answers.isEmpty(); i++) {
@@ -105,7 +108,7 @@ final class BenchDevice implements IoTaskRunner {
         return answers.getFirst();
     }
 
-    /** So many seconds pass, in which nobody asks. */
+    /** Simulates idle seconds. */
     void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             core.tick();

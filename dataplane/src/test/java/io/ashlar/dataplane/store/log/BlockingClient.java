@@ -10,7 +10,7 @@ import io.ashlar.dataplane.store.StoreAnswer;
 import io.ashlar.dataplane.store.StoreRequest;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks a device and waits for the answer. */
+/** Submits requests to a device, and blocks for each reply. */
 record BlockingClient(DeviceStore store) {
 
     StoreAnswer ask(MirrorId mirror, StoreRequest request) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a device does on the thread of who asks, and what it keeps for its own. */
+/** Tests which work a device runs on the caller's thread, and which on its own. */
 @Timeout(60)
 final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
     private static final StoreRequest SYNC = new StoreRequest.Sync();
@@ -80,7 +80,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
         file.write(source, at);
     }
 
-    /** Quick, whatever disk the test runs on. */
+    /** Skips the sync, so that it is fast on any disk. */
     @Override
     public void sync(String name, DeviceFile file) {}
 
@@ -93,7 +93,7 @@ final class BorrowedTurnTest implements Lender, FaultyFiles.Fault {
                 seq - 1);
     }
 
-    /** Whether this thread gave the answer. */
+    /** Returns whether the reply ran on this thread. */
     private boolean doneHere(StoreRequest request) throws Exception {
         CompletableFuture<Map.Entry<Thread, StoreAnswer>> answer = new CompletableFuture<>();
         store.submitPlugged(

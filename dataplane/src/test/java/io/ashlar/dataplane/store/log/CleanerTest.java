@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Requests wait for what the cleaner does in one step. */
+/** Tests that a cleaner step stays short, because requests wait for it. */
 class CleanerTest {
 
     private static final int SEGMENT = 1 << 20;
@@ -41,14 +41,16 @@ class CleanerTest {
         return device;
     }
 
-    /** Of any block of those that have bytes. */
+    /** Returns an overwrite of a random block that has data. */
     private static StoreRequest overwrite(int seq, Random random) {
         long block = (long) random.nextInt(PAGES) * Blocks.PER_PAGE + random.nextInt(BLOCKS_A_PAGE);
         Change change = new Change.Data(Samples.range(block, 1), BYTES);
         return Samples.write(1, seq, change, seq - 1);
     }
 
-    /** Each change is of a page that is not in memory, and so is each block that it moves. */
+    /**
+     * Every write, and every block that the cleaner moves, needs a map page that is not in memory.
+     */
     @Test
     void mapsThatDoNotFitIntoMemoryCostLittle() throws IOException {
         BenchDevice device = device(64);

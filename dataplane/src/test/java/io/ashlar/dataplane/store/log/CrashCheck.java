@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Holds what a reopened device says against what was promised before the crash. */
+/** Checks a recovered device against the guarantees that it gave before the crash. */
 final class CrashCheck {
 
     private final CrashWorkload workload;
@@ -26,7 +26,7 @@ final class CrashCheck {
         this.bootAfterPowerLoss = bootAfterPowerLoss;
     }
 
-    /** The first thing that is wrong after the power went, or only the process died. */
+    /** Returns the first violation after a power loss or a process crash. */
     Optional<String> violation(ForgetfulDisk left, int done, boolean powerLost, long salt)
             throws IOException {
         DeviceEnvironment after = environment(powerLost ? bootAfterPowerLoss : "boot-1", salt);
@@ -99,7 +99,7 @@ final class CrashCheck {
             int data = 0;
             for (int i = 0; i < image.indexes().length; i++) {
                 if (neverChanged(image, i)) {
-                    continue; // most blocks, and no text names them
+                    continue; // true of most blocks; the model's text omits them
                 }
                 byte kind = image.kinds()[i];
                 int checksum = kind == PageImage.DATA ? image.data().checksums()[data++] : 0;
@@ -110,7 +110,7 @@ final class CrashCheck {
         return ModelMirror.text(mirror.last(), mirror.stale(), mirror.cuts(), cells);
     }
 
-    /** Whether this version is a block's only one, and the hole that it began as. */
+    /** Returns whether this version is a block's initial hole, and its only version. */
     private static boolean neverChanged(PageImage image, int i) {
         return image.kinds()[i] == PageImage.HOLE
                 && image.seqs()[i] == 0
@@ -118,7 +118,7 @@ final class CrashCheck {
                 && (i + 1 == image.kinds().length || image.block(i + 1) != image.block(i));
     }
 
-    /** What is written and synced after the crash outlives the next one. */
+    /** Checks that data written and synced after the crash survives another crash. */
     private static Optional<String> keepsWorking(BenchDevice device, ForgetfulDisk disk, long salt)
             throws IOException {
         for (StoredMirror mirror : device.recovered()) {

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Stops the store after every file operation of generated workloads, loses subsets of what was not
- * synced, reopens, and holds the result against the reference model. Then does the same to stores
- * with a planted bug, to see that each is caught.
+ * Crashes the store after every file operation of generated workloads, drops subsets of the
+ * unsynced writes, recovers, and compares the result with the reference model. It also checks that
+ * this method catches each planted bug.
  */
 class CrashEnumerationTest {
 
@@ -35,7 +35,7 @@ class CrashEnumerationTest {
         assertTrue(states > 5_000, states + " states");
     }
 
-    /** Looks at every crash point of one workload until something is wrong. */
+    /** Checks every crash point of one workload, and returns the first violation. */
     private Optional<String> enumerate(
             long seed, FaultyFiles.Fault fault, String bootAfterPowerLoss, int unit)
             throws IOException {
@@ -74,7 +74,7 @@ class CrashEnumerationTest {
         return check.violation(cursor.crashed(fate), cursor.done(), powerLost, random.nextLong());
     }
 
-    /** Bugs that a store might have, each told as what its files would then do. */
+    /** Possible store bugs, each simulated by its effect on the files. */
     enum Bug {
         THE_LOG_IS_NEVER_SYNCED,
         THE_TABLE_IS_NEVER_SYNCED,
@@ -141,7 +141,7 @@ class CrashEnumerationTest {
         };
     }
 
-    /** Holds the newest write to the log back: until the next one, or until the sync. */
+    /** Delays the newest write to the log until the next write or sync. */
     private static final class LateWrites implements FaultyFiles.Fault {
 
         private final boolean untilSync;
@@ -183,7 +183,7 @@ class CrashEnumerationTest {
         }
     }
 
-    /** Syncs the log only after another file, which speaks of it, was written. */
+    /** Delays the log's sync until after another file that refers to it was written. */
     private static final class LateLog implements FaultyFiles.Fault {
 
         private final List<String> after;

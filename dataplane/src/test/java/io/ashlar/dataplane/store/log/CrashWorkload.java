@@ -25,8 +25,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * A generated workload on a small device, run once, with a note of what was promised by when: after
- * how many disk operations each answer came.
+ * Runs a generated workload on a small device. For each reply it records the number of disk
+ * operations so far, which determines the guarantees at every crash point.
  */
 final class CrashWorkload {
 
@@ -46,7 +46,7 @@ final class CrashWorkload {
     private BenchDevice device;
     private long snapshots;
 
-    /** An answer that is waited for, and what it will promise. */
+    /** An outstanding reply, and the action that records its guarantee. */
     private record Pending(List<StoreAnswer> answer, Runnable then) {}
 
     CrashWorkload(long seed, FaultyFiles.Fault fault, DeviceEnvironment environment, int unit)
@@ -65,7 +65,7 @@ final class CrashWorkload {
         create(Samples.M2);
     }
 
-    /** Runs so many steps; answers are taken in as they come. */
+    /** Runs the workload, and records replies as they arrive. */
     void run(int steps) throws IOException {
         for (int i = 0; i < steps; i++) {
             step(random.nextBoolean() ? Samples.M1 : Samples.M2);
@@ -167,7 +167,7 @@ final class CrashWorkload {
                                 Samples.payload(random.nextLong(), count))));
     }
 
-    /** A new one, or another try of one that may be there. */
+    /** Takes a new snapshot, or retries one that may exist. */
     private void snapshot(MirrorId id, ModelMirror model) {
         SnapshotId snapshot = new SnapshotId(random.nextInt(5) == 0 ? 1 : ++snapshots);
         append(id, next(model, new Change.Snapshot(snapshot)));
@@ -193,7 +193,9 @@ final class CrashWorkload {
         append(id, new JournalRecord.CopyPage(image(from, start.seq(), !model.cuts().isEmpty())));
     }
 
-    /** Those that the mirror has, some of them, or with another that was made while it was away. */
+    /**
+     * Returns the mirror's snapshot points, a subset, or those plus one taken while it was offline.
+     */
     private List<Cut> cuts(ModelMirror model, Position start) {
         List<Cut> cuts = new ArrayList<>(model.cuts());
         switch (random.nextInt(4)) {
@@ -204,7 +206,7 @@ final class CrashWorkload {
                             new Cut(
                                     new SnapshotId(++snapshots),
                                     new Position(start.epoch(), start.seq() - 1)));
-            default -> {} // as they are
+            default -> {} // unchanged
         }
         return cuts;
     }
@@ -238,7 +240,7 @@ final class CrashWorkload {
         append(id, new JournalRecord.Repair(block, seq, Samples.payload(random.nextLong(), 1)));
     }
 
-    /** A refused append is no part of the history: everything answers before the next one. */
+    /** A refused append is not part of the history, so each append is answered before the next. */
     private void append(MirrorId id, JournalRecord record) {
         append(id, new StoreRequest.Append(record), () -> history(id).incarnation().submit(record));
     }

@@ -26,8 +26,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A bit that turns over at each kind of place that device-format.md names, on a device that nobody
- * has open. <em>Old</em> is what the newest checkpoint no longer needs to replay.
+ * Flips a bit in each kind of location that device-format.md lists, on a closed device. "Old"
+ * locations lie before the newest checkpoint, so recovery does not replay them.
  */
 public enum Damage {
     ONE_SUPERBLOCK,
@@ -57,14 +57,14 @@ public enum Damage {
 
     private record Found(RecordFrame frame, long at) {}
 
-    /** Does it to the device in {@code directory}. */
+    /** Damages the device in {@code directory}. */
     public void to(Path directory) throws IOException {
         try (DirectoryFiles files = DirectoryFiles.hold(directory)) {
             to(files);
         }
     }
 
-    /** Does it; the files are open for writing. */
+    /** Damages files that are open for writing. */
     void to(DeviceFiles files) throws IOException {
         for (Bit bit : bits(files)) {
             DeviceFile file = files.open(bit.file).orElseThrow();
@@ -74,7 +74,7 @@ public enum Damage {
         }
     }
 
-    /** Where in the log. */
+    /** Returns the log offset of the damage. */
     long at(DeviceFiles files) throws IOException {
         return bits(files).getFirst().at;
     }
@@ -128,7 +128,7 @@ public enum Damage {
         };
     }
 
-    /** Of the map of the first mirror. */
+    /** Returns the location of the first mirror's first map page. */
     private static StoredPage firstPage(Device device) {
         BlockMap map = device.mirrors.firstEntry().getValue().map;
         return Objects.requireNonNull(map.index().get(0));
@@ -155,7 +155,7 @@ public enum Damage {
         return records;
     }
 
-    /** The records of segments that recovery does not look at. */
+    /** The records in segments that recovery does not scan. */
     private static List<Found> old(Device device, MapRoot root) throws IOException {
         List<Found> records = new ArrayList<>();
         for (MapRoot.SegmentUse use : root.segments()) {
@@ -172,7 +172,7 @@ public enum Damage {
         return records;
     }
 
-    /** The last change of which the map still finds a block where it was written. */
+    /** Returns the last change that still has a live block at its original offset. */
     private static Found lastLive(Device device, List<Found> records) {
         return records.reversed().stream()
                 .filter(r -> r.frame.record().type() == RecordType.WRITE)
@@ -181,7 +181,7 @@ public enum Damage {
                 .orElseThrow();
     }
 
-    /** Where the first such block is, or 0. */
+    /** Returns the offset of the record's first live block, or 0. */
     private static long livePayload(Device device, Found found) {
         LogRecord record = found.frame.record();
         MirrorState mirror = device.mirrors.get(new MirrorId(record.owner().mirror()));

@@ -28,13 +28,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Single bits that turn over on a device at rest: whatever they hit, no wrong byte is returned. */
+/** Flips single bits on a closed device, and checks that no read returns wrong data. */
 class DamageTest {
 
     private static final int SEGMENT = 256 << 10;
     private static final int PAGE_BLOCKS = 120;
 
-    /** How a flipped bit showed. */
+    /** How the device reacted to a flipped bit. */
     private enum Outcome {
         REFUSED_AT_OPEN,
         SUSPECT,
@@ -45,7 +45,7 @@ class DamageTest {
     private final Payload[] content = new Payload[PAGE_BLOCKS];
     private ForgetfulDisk disk = new ForgetfulDisk();
 
-    /** A device with checkpointed and with later records, closed in order. */
+    /** Creates a cleanly closed device with records before and after a checkpoint. */
     @BeforeEach
     void fill() throws IOException {
         disk = new ForgetfulDisk();
@@ -113,8 +113,8 @@ class DamageTest {
         return switch (answer) {
             case StoreAnswer.Corrupt _ -> Outcome.READ_AS_CORRUPT;
             case StoreAnswer.Blocks(Payload payload) when mirror.standing().suspect() -> {
-                // It says that it is behind: each block is as it was at some earlier time, and
-                // whatever the last change that it admits to does not cover is named as changed.
+                // The mirror reports an earlier position. Each block holds some earlier version,
+                // and any block that this position does not cover is listed as changed.
                 assertEquals(-1, payload.firstCorrupt());
                 yield Outcome.SUSPECT;
             }

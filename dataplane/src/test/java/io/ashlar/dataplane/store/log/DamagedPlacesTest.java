@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A bit that turns over, at each kind of place: how the device shows it, and that it returns no
- * wrong byte. {@code server.RottenPlacesTest} shows how a cluster mends it.
+ * Flips a bit in each kind of location, and checks how the device reports it and that no read
+ * returns wrong data. The server's tests cover the repair by a cluster.
  */
 class DamagedPlacesTest {
 
@@ -44,7 +44,7 @@ class DamagedPlacesTest {
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
 
-    /** A device with checkpointed and with later records, closed in order. */
+    /** Creates a cleanly closed device with records before and after a checkpoint. */
     @BeforeEach
     void fill() throws IOException {
         DeviceFormat.format(
@@ -71,7 +71,7 @@ class DamagedPlacesTest {
         return Samples.write(1, seq, change, seq - 5);
     }
 
-    /** What block {@code block} holds after change {@code last}. */
+    /** Returns a block's expected content after change {@code last}. */
     private static Payload contentAfter(long last, int block) {
         Payload content = Payload.zeros(1);
         for (int seq = 1; seq <= last; seq++) {
@@ -80,7 +80,10 @@ class DamagedPlacesTest {
         return content;
     }
 
-    /** Every block is as it was after change {@code last}, but for {@code bad} that say so. */
+    /**
+     * Checks all blocks as of change {@code last}. Those in {@code bad} must be reported as
+     * damaged.
+     */
     private static void assertContent(BenchDevice device, long last, long... bad) {
         for (int block = 0; block < BLOCKS; block++) {
             StoreRequest read = new StoreRequest.Read(Samples.range(block, 1));
@@ -129,7 +132,7 @@ class DamagedPlacesTest {
         assertContent(device, CHANGES);
     }
 
-    /** Damage below the synced number: the log ends there, and the mirrors say so. */
+    /** Damage to a synced record ends the log there, and makes the mirrors suspect. */
     @ParameterizedTest
     @EnumSource(
             value = Damage.class,
@@ -142,7 +145,7 @@ class DamagedPlacesTest {
         int last = (int) mirror.last().seq();
         assertTrue(last < CHANGES);
         assertContent(device, last);
-        // What is written from now on outlives a crash: the log is not cut there again.
+        // New writes must survive a crash: recovery must not stop at the old damage again.
         assertInstanceOf(StoreAnswer.Done.class, device.settle(Samples.M1, change(last + 1)));
         assertInstanceOf(
                 StoreAnswer.Done.class, device.settle(Samples.M1, new StoreRequest.Sync()));
@@ -151,7 +154,7 @@ class DamagedPlacesTest {
         assertContent(again, last + 1);
     }
 
-    /** Nothing on the device depends on these bits any more, or another place says the same. */
+    /** These bytes are unused or redundant. */
     @ParameterizedTest
     @EnumSource(
             value = Damage.class,
@@ -167,7 +170,7 @@ class DamagedPlacesTest {
         BenchDevice device = open();
         assertFalse(device.recovered().getFirst().standing().suspect());
         assertContent(device, CHANGES);
-        // Nor later, when the cleaner has come by and the segments were used again.
+        // The damage stays harmless after the segments are cleaned and reused.
         int last = 4 * CHANGES;
         for (int seq = CHANGES + 1; seq <= last; seq++) {
             assertInstanceOf(StoreAnswer.Done.class, device.settle(Samples.M1, change(seq)));
@@ -199,7 +202,7 @@ class DamagedPlacesTest {
         damage.to(disk);
         BenchDevice device = open();
         StoreAnswer.Corrupt found = readAll(device);
-        // Those that changed after the checkpoint are known.
+        // Blocks that changed after the checkpoint are not lost.
         assertTrue(found.bad().length > BLOCKS / 4, found.bad().length + " are lost");
         assertContent(device, CHANGES, found.bad());
         repair(device, found);
@@ -223,7 +226,7 @@ class DamagedPlacesTest {
         }
     }
 
-    /** In service, so that nothing but the question for the tail reads the bytes. */
+    /** Damages an open device, so that only the tail read sees the bad bytes. */
     @ParameterizedTest
     @EnumSource(
             value = Damage.class,
@@ -240,7 +243,7 @@ class DamagedPlacesTest {
         assertEquals("change " + CHANGES + " of mirror 1 is damaged", failed.message());
     }
 
-    /** In the log, and only as long as it is to be. */
+    /** Makes a log offset unreadable while {@code still} is true. */
     private FaultyFiles.Fault unreadable(long place, BooleanSupplier still) {
         return new FaultyFiles.Fault() {
             @Override
@@ -267,7 +270,7 @@ class DamagedPlacesTest {
         assertEquals(1, found.bad().length);
         assertContent(device, CHANGES, found.bad());
         assertFalse(device.recovered().getFirst().standing().suspect());
-        // The cleaner comes by, and leaves it where it may yet be read.
+        // The cleaner leaves the block in place, because a later read may succeed.
         for (int seq = CHANGES + 1; seq <= 4 * CHANGES; seq++) {
             Payload payload = Samples.payload(seq, 1);
             Change change = new Change.Data(Samples.range(200 + seq % 100, 1), payload);
@@ -279,7 +282,7 @@ class DamagedPlacesTest {
         assertContent(device, CHANGES);
     }
 
-    /** P10: what rots on the disk is found although the page cache still has it right. */
+    /** P10: the scrub finds damage on the disk even if the page cache has the correct data. */
     @ParameterizedTest
     @EnumSource(
             value = Damage.class,
@@ -295,7 +298,7 @@ class DamagedPlacesTest {
         assertEquals(new StoreAnswer.Verified((long) BLOCKS << Blocks.SHIFT), verify(device));
     }
 
-    /** Of a page of a map memory holds the original. */
+    /** The intact map page is still in memory. */
     @ParameterizedTest
     @EnumSource(
             value = Damage.class,
@@ -315,7 +318,7 @@ class DamagedPlacesTest {
         assertContent(open(), CHANGES);
     }
 
-    /** Where the newest checkpoint has the page, or the part of the index. */
+    /** Returns the stored location of the map page or index part. #95a95edac - */
     private static Object stored(BenchDevice device, Damage damage) {
         MapIndex index =
                 Objects.requireNonNull(device.device().mirrors.get(Samples.M1)).map.index();

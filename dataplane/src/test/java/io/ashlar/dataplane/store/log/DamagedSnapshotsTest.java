@@ -32,7 +32,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A bit that turns over in what only snapshots need, or in what says where that is. */
+/** Tests flipped bits in old block versions, and in the map pages that locate them. */
 class DamagedSnapshotsTest {
 
     private static final Cut CUT = new Cut(new SnapshotId(7), new Position(1, 3));
@@ -40,7 +40,7 @@ class DamagedSnapshotsTest {
     /** Written before the snapshot, and again after it. */
     private static final int REWRITTEN = 10;
 
-    /** Written before it alone. */
+    /** Written only before the snapshot. */
     private static final int KEPT = 20;
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
@@ -127,7 +127,7 @@ class DamagedSnapshotsTest {
         assertEquals(1, mirror().versions.maps().size());
     }
 
-    /** Which seq a lost block had nobody knows: it must not come back as newer than a snapshot. */
+    /** A lost block's seq is unknown, so its repair must not appear newer than the snapshot. */
     @Test
     void aRepairedBlockOfABadPageIsNotTakenForAHoleInASnapshot() throws IOException {
         StoredPage page = Objects.requireNonNull(mirror().map.index().get(0));
@@ -158,7 +158,9 @@ class DamagedSnapshotsTest {
         return assertInstanceOf(StoreAnswer.Image.class, answer).image();
     }
 
-    /** Another mirror takes the image in, and says the same of both blocks and of the snapshot. */
+    /**
+     * Applies the image to another mirror, which must then agree on both blocks and the snapshot.
+     */
     private void assertCopies(byte kind) {
         PageImage image = image(M1);
         assertEquals(kind, image.kinds()[0]);

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that errors, disappears or turns read-only: the device says so, and only it suffers. */
+/**
+ * Tests that a disk that fails, disappears or turns read-only is reported, and fails only its
+ * device.
+ */
 class DeviceFailureTest {
 
     private static final LogOptions OPTIONS = LogOptions.DEFAULT;
@@ -164,7 +167,7 @@ class DeviceFailureTest {
         }
     }
 
-    /** Nothing is wrong with the disk: else a busy moment would cost a rebuild. */
+    /** The disk is healthy, and failing the device would turn a load spike into a rebuild. */
     @Test
     void aReadWithoutMemoryFailsAlone() throws IOException {
         try (LogStore store = open()) {
@@ -200,7 +203,7 @@ class DeviceFailureTest {
         }
     }
 
-    /** The kernel tells of it once: the next start would find that all is well. */
+    /** The kernel reports the error only once, so the next start would not see it. */
     @Test
     void aSyncThatFailsWhileTheDeviceIsOpenedMakesTheMirrorsSuspect() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
@@ -229,7 +232,7 @@ class DeviceFailureTest {
         assertTrue(next.recovered().getFirst().standing().suspect());
     }
 
-    /** It fails as a whole, and whoever asks hears of it: nobody waits for a thread that ended. */
+    /** The whole device fails and every request gets an error, so that no caller hangs. */
     @Test
     void anInvariantThatBreaksWhileTheLogIsWrittenFailsTheDevice() throws IOException {
         try (LogStore store = open()) {
@@ -243,7 +246,7 @@ class DeviceFailureTest {
         }
     }
 
-    /** Each small file is there twice: one copy is enough, also when a sector cannot be read. */
+    /** One copy of a twin file is enough, even if a sector of the other is unreadable. */
     @Test
     void anUnreadableCopyIsRepairedFromTheOther() throws IOException {
         try (LogStore store = open()) {
@@ -285,7 +288,7 @@ class DeviceFailureTest {
         return open;
     }
 
-    /** Dropping a large mirror, or listing its changes, goes on between others' requests. */
+    /** Dropping a large mirror, or listing its changes, is interleaved with other requests. */
     @Test
     void aScanOfALargeMapDoesNotBlockOtherRequests() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();

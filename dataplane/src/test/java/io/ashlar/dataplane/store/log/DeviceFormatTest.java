@@ -16,7 +16,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left of a device that was never finished is no device, and in nobody's way. */
+/** Tests formatting, and that an interrupted format leaves no device and can be repeated. */
 class DeviceFormatTest {
 
     private static final Superblock WANTED =
@@ -66,7 +66,7 @@ class DeviceFormatTest {
         assertTrue(DeviceFormat.isVacant(directory));
     }
 
-    /** However small the device is: 1 MiB is what a coordinator sends at most. */
+    /** A coordinator sends changes of up to 1 MiB, whatever the device's size. */
     @Test
     void theLongestChangeFitsIntoTheSmallestDevice(@TempDir Path directory) {
         DeviceFormat.format(directory, Samples.DEVICE, Samples.CLUSTER, ByteSize.parse("16MiB"));

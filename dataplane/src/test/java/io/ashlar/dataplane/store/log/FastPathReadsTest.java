@@ -34,9 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * What a read may be answered with that does not pass by the device's thread, one step at a time.
- */
+/** Tests the read path that bypasses the device thread, with controlled interleavings. */
 final class FastPathReadsTest {
 
     private static final long BLOCKS = 16 << 8;
@@ -51,7 +49,7 @@ final class FastPathReadsTest {
     private BenchDevice device;
     private FastPathReads quick;
 
-    /** A page cache that has everything, unless told otherwise. */
+    /** A fake page cache that holds everything by default. */
     private final class Cache implements CachedBytes {
 
         private boolean has = true;
@@ -151,7 +149,7 @@ final class FastPathReadsTest {
         assertEquals(List.of(), answers);
     }
 
-    /** The map names the place already, the bytes are in a buffer: the file has others there. */
+    /** The map already points to the offset, but the data is still in the write buffer. */
     @Test
     void doesNotReadTheFileForBufferedRecords() {
         write(10, payload(1, 1));
@@ -163,7 +161,7 @@ final class FastPathReadsTest {
         assertEquals(payload(2, 1), answered());
     }
 
-    /** Even if the bytes look right: they may have been put there by another record. */
+    /** Even data with a matching checksum may belong to another record. */
     @Test
     void doesNotTrustASegmentThatIsUsedAgainMeanwhile() {
         write(10, payload(1, 1));
@@ -174,7 +172,7 @@ final class FastPathReadsTest {
         assertTrue(take(10, 1));
     }
 
-    /** What was read for is still right: the block is moved while it is read, not overwritten. */
+    /** Reuses every segment. The block is moved during the read, but keeps its content. */
     private void reuseAllSegments() {
         Device inside = device.device();
         long highest = inside.segments.nextGeneration();
@@ -252,7 +250,7 @@ final class FastPathReadsTest {
         assertEquals(0, cache.reads);
     }
 
-    /** The page of a map that goes gives its memory to another, with other blocks in it. */
+    /** The memory of an evicted map page is reused for a page with other blocks. */
     @Test
     void everyChangeOfAMapMovesItsStamp() throws IOException {
         Device inside = device.device();

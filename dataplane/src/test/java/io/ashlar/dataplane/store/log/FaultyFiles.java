@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** Files between the store and the disk that do something wrong: a planted bug. */
+/** Wraps a device's files to inject faults and planted bugs. */
 final class FaultyFiles implements DeviceFiles {
 
-    /** What goes wrong. By default nothing. */
+    /** Intercepts file operations. The defaults pass them through. */
     interface Fault {
 
         Fault NONE = new Fault() {};
@@ -22,7 +22,7 @@ final class FaultyFiles implements DeviceFiles {
             file.write(source, at);
         }
 
-        /** {@code through} writes as any other write does. */
+        /** Intercepts direct writes. {@code through} performs an ordinary write. */
         default WriteBehind uncached(DeviceFile file, WriteBehind through) {
             return through;
         }

@@ -13,22 +13,24 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A disk in memory that remembers every operation in order, so that what a crash after any of them
- * leaves behind can be made afterwards: synced writes whole, of the others any subset, in pieces.
+ * An in-memory disk that records every operation. It can reconstruct the state after a crash at any
+ * point: all synced writes, and any subset of the others, possibly torn.
  */
 final class ForgetfulDisk implements DeviceFiles {
 
-    /** What the disk writes as one; a unit that was being written when power went is garbage. */
+    /** The sector size. A sector that is being written during a power loss holds garbage. */
     static final int UNIT = 512;
 
-    /** One operation. */
+    /** A recorded file operation. */
     sealed interface Op {
         record Create(String name) implements Op {}
 
         @SuppressWarnings("ArrayRecordComponent") // never compared
         record Write(String name, long at, byte[] bytes) implements Op {}
 
-        /** Durable at once: that is the worse case, for a file that stays long harms nobody. */
+        /**
+         * Modelled as durable at once. That is the worse case, because a longer file is harmless.
+         */
         record Truncate(String name, long length) implements Op {}
 
         record Sync(String name) implements Op {}
@@ -56,20 +58,20 @@ final class ForgetfulDisk implements DeviceFiles {
         return ops.size();
     }
 
-    /** Nobody will ask what a crash before now would have left. */
+    /** Discards the history, when no earlier crash point is needed. */
     void forget() {
         ops.clear();
     }
 
-    /** What is there now, as if all of it were synced; independent of this. */
+    /** Returns an independent copy of the current state, with everything synced. */
     ForgetfulDisk settled() {
         return new ForgetfulDisk(copy(files));
     }
 
-    /** How a crash treats writes that were not synced. */
+    /** Decides which unsynced writes survive a crash. */
     interface Fate {
         /**
-         * How many units of a write, from its start, are there; {@code ~n}: then one of garbage.
+         * Returns how many leading sectors of a write survive; {@code ~n} means n and a torn one.
          */
         int survives(int write, int units);
     }
@@ -86,7 +88,7 @@ final class ForgetfulDisk implements DeviceFiles {
                 };
     }
 
-    /** Goes through the operations from the first, and makes what a crash at each place leaves. */
+    /** Steps through the recorded operations, and builds the crash state at each point. */
     final class Cursor {
 
         private final Map<String, SharedBytes> durable = copy(start);
@@ -116,7 +118,7 @@ final class ForgetfulDisk implements DeviceFiles {
             return true;
         }
 
-        /** What a crash here leaves. */
+        /** Returns the disk after a crash at this point. */
         ForgetfulDisk crashed(Fate fate) {
             Map<String, SharedBytes> left = copy(durable);
             for (int i = 0; i < loose.size(); i++) {
@@ -142,14 +144,14 @@ final class ForgetfulDisk implements DeviceFiles {
         return copy;
     }
 
-    /** The unit at which the write stopped holds neither the old nor the new. */
+    /** Fills the torn sector with data that is neither old nor new. */
     private static void spoil(Map<String, SharedBytes> left, Op.Write write, int kept) {
-        // A whole unit: what the write leaves of it alone is lost with the rest.
+        // The entire sector is damaged, including bytes that the write does not cover.
         int from = (int) ((write.at + (long) kept * UNIT) / UNIT * UNIT);
         file(left, write.name).fill(from, from + UNIT, (byte) 0xdd);
     }
 
-    /** The first bytes of a write. */
+    /** Applies a prefix of a write. */
     private static void put(Map<String, SharedBytes> files, Op.Write write, int bytes) {
         file(files, write.name).write(write.at, write.bytes, bytes);
     }
@@ -158,12 +160,12 @@ final class ForgetfulDisk implements DeviceFiles {
         return files.computeIfAbsent(name, _ -> new SharedBytes());
     }
 
-    /** Turns over one bit. */
+    /** Flips one bit. */
     void flip(String name, long bit) {
         file(files, name).flip(bit);
     }
 
-    /** Turns over one bit on the disk, while the page cache has it right. */
+    /** Flips one bit on the disk, and leaves the page cache intact. */
     void rotUnderCache(String name, long bit) {
         rotten.add(new Bit(name, bit));
     }

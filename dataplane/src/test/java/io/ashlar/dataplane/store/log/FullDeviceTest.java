@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a device tells of its room, and to whom it gives the last of it (P8). */
+/**
+ * Tests the free space that a device reports, and which records it accepts when nearly full (P8).
+ */
 final class FullDeviceTest {
 
     private static final int BLOCKS = 32;
@@ -61,7 +63,7 @@ final class FullDeviceTest {
         assertInstanceOf(StoreAnswer.Done.class, device.settle(mirror, request));
     }
 
-    /** The next change of the first mirror, where it has written nothing yet. */
+    /** Writes to the next unwritten blocks of the first mirror. */
     private StoreAnswer writeOn() {
         return writeOn(BLOCKS);
     }
@@ -79,7 +81,7 @@ final class FullDeviceTest {
         }
     }
 
-    /** Blocks of one page. */
+    /** Returns a resync copy of one page. */
     private static StoreRequest.Append copy(int page) {
         int[] indexes = new int[COPIED];
         Arrays.setAll(indexes, i -> i);
@@ -95,7 +97,7 @@ final class FullDeviceTest {
         assertEquals(ErrorCode.NO_SPACE, assertInstanceOf(StoreAnswer.Failed.class, answer).code());
     }
 
-    /** Each mirror's coordinator hears of all mirrors' changes, and of what is given back. */
+    /** The reported free space includes the writes and trims of all mirrors. */
     @Test
     void freeSpaceReflectsTheWritesOfAllMirrors() {
         long empty = device.roomBytes();
@@ -165,7 +167,7 @@ final class FullDeviceTest {
         assertTrue(device.roomBytes() > given - BYTES, "only " + device.roomBytes());
     }
 
-    /** Where only one of the longest changes fits into a segment, and half of it stays unused. */
+    /** Only one maximum-size change fits into a segment, and half of the segment stays unused. */
     @Test
     void longChangesFillADeviceOfSmallSegments() throws IOException {
         open(2 << 20);
@@ -175,7 +177,7 @@ final class FullDeviceTest {
         assertTrue(seq > 14, "full after " + seq + " changes of 1 MiB on 32 MiB");
     }
 
-    /** Its last change is kept for a takeover, wherever that lies. */
+    /** A mirror's last change is retained for a takeover, in whichever segment it lies. */
     @Test
     void theLastTrimOfAnIdleVolumeKeepsNoSegmentFromBeingUsedAgain() {
         done(M2, Samples.write(1, 1, new Change.Zero(range(0, 1), true), 0));
@@ -188,7 +190,7 @@ final class FullDeviceTest {
         assertNotEquals(before, tail.at(1));
     }
 
-    /** However little a change is: each may need a page of the map of its own. */
+    /** Even a tiny change may need a map page of its own. */
     @Test
     void mapPagesCountAsUsedSpace() {
         long empty = device.roomBytes();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The file system has less left than the device was promised: others fill it, too (P8). */
+/** Tests a device whose shared file system fills up before the device does (P8). */
 @Tag("long")
 final class FullFileSystemTest {
 
@@ -35,7 +35,7 @@ final class FullFileSystemTest {
     private BenchDevice device;
     private long seq;
 
-    /** What the log may write has been set aside before. */
+    /** Allows writes to the log only in preallocated space. */
     private final FaultyFiles.Fault tight =
             new FaultyFiles.Fault() {
                 @Override

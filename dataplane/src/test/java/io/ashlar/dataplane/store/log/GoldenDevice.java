@@ -15,21 +15,26 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The files of a device as they were written once, under {@code src/test/resources}. */
+/** The golden files of a device, under {@code src/test/resources}. */
 record GoldenDevice(String name) {
 
-    /** The mirrors' own records, closed in order; with each version of the root, oldest first. */
+    /**
+     * Cleanly closed devices with the records that mirrors append, one per root version, oldest
+     * first.
+     */
     static final List<GoldenDevice> WRITTEN =
             List.of(new GoldenDevice("device-v1"), new GoldenDevice("device-v2"));
 
-    /** What the store writes on its own account: checkpoint, cleaning, a failed sync. */
+    /**
+     * Devices with the store's own writes: checkpoint, cleaning, and the record of a failed sync.
+     */
     static final List<GoldenDevice> KEPT =
             List.of(new GoldenDevice("device-v1-kept"), new GoldenDevice("device-v2-kept"));
 
-    /** With snapshots, as both write them. */
+    /** A device with snapshots, and with both kinds of record. */
     static final GoldenDevice SNAPSHOTS = new GoldenDevice("device-v3");
 
-    /** What is stored; the other copy of a twin file is the same. */
+    /** The stored files. The second copy of a twin file is identical to the first. */
     static final List<String> FILES = List.of("device-a", "table-a", "map-a", "log", "synced");
 
     byte[] file(String file) throws IOException {
@@ -42,7 +47,7 @@ record GoldenDevice(String name) {
         }
     }
 
-    /** A device made of them. */
+    /** Loads the files into an in-memory disk. */
     ForgetfulDisk disk() throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();
         for (String file : FILES) {
@@ -65,7 +70,7 @@ record GoldenDevice(String name) {
         return types;
     }
 
-    /** Writes the files anew, into the directory named: for a new version only. */
+    /** Regenerates the golden files. Use this only for a new format version. */
     void write(Path resources, ForgetfulDisk disk) throws IOException {
         Path directory = Files.createDirectories(resources.resolve(name));
         for (String file : FILES) {

@@ -22,7 +22,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The bytes on disk: each version is written the same for ever, and read for ever. */
+/** Checks that the store writes the golden bytes, and reads the golden files of every version. */
 class GoldenFormatTest {
 
     static final List<String> FILES = GoldenDevice.FILES;
@@ -96,7 +96,9 @@ class GoldenFormatTest {
         assertEquals(Samples.payload(3, 1), blocks.payload().slice(1, 1));
     }
 
-    /** Writes the golden files anew, under the directory named: for a new version only. */
+    /**
+     * Regenerates the golden files in the given directory. Use this only for a new format version.
+     */
     public static void main(String[] args) throws IOException {
         VERSIONS.getLast().write(Path.of(args[0]), written());
     }

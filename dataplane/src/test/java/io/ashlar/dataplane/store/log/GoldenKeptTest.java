@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * The bytes on disk of what the store writes on its own account: a checkpoint, what the cleaner
- * moves, a block that it found damaged, the note of a failed sync. The parts that write are driven
- * one by one, so that when to clean may change and these bytes do not.
+ * Checks the golden bytes of the store's own writes: a checkpoint, blocks that the cleaner moved or
+ * found damaged, and the record of a failed sync. The test drives the writers directly, so that a
+ * change of the cleaning policy does not change these bytes.
  */
 class GoldenKeptTest {
 
@@ -43,7 +43,7 @@ class GoldenKeptTest {
     private static final JournalRecord.ResyncStart RESYNC =
             new JournalRecord.ResyncStart(new Position(2, 9), set(Samples.range(3, 4)));
 
-    /** The changes behind it; those above the floor are the tail. */
+    /** The later changes. Those above the floor form the tail. */
     private static final List<JournalRecord.Write> CHANGES =
             List.of(
                     data(10, 3, Samples.payload(10, 2)),
@@ -52,7 +52,7 @@ class GoldenKeptTest {
                     data(13, 5, Samples.payload(13, 1)),
                     change(14, new Change.Zero(Samples.range(511, 1), false)));
 
-    /** Between two checkpoints, the second of which stores only what it changed. */
+    /** A change between two checkpoints. The second one stores only a delta. */
     private static final JournalRecord.Write LATER = data(15, 4, Samples.payload(15, 1));
 
     static final List<String> FILES = GoldenDevice.FILES;
@@ -84,7 +84,7 @@ class GoldenKeptTest {
         }
         parts.checkpoint();
         for (int i = 0; i < 4; i++) {
-            // As it is already: the segment is to be closed, and not full of what is needed.
+            // Rewrite the same content, to close the segment without filling it with live data.
             parts.append(new JournalRecord.Repair(5, 13, Samples.payload(13, 1)));
         }
         parts.append(LATER);
@@ -115,10 +115,10 @@ class GoldenKeptTest {
     void readsWhatEachVersionWrote(GoldenDevice golden) throws IOException {
         ForgetfulDisk disk = golden.disk();
         assertContent(disk);
-        assertContent(disk); // as it was left by that
+        assertContent(disk); // and after the previous open
     }
 
-    /** It would take the first record that it does not know for the end of the log. */
+    /** Older software would treat the first unknown record as the end of the log. */
     @Test
     void olderSoftwareRefusesADeviceOnceItWasOpened() throws IOException {
         ForgetfulDisk disk = VERSIONS.getFirst().disk();
@@ -184,7 +184,9 @@ class GoldenKeptTest {
                 .payload();
     }
 
-    /** Writes the golden files anew, under the directory named: for a new version only. */
+    /**
+     * Regenerates the golden files in the given directory. Use this only for a new format version.
+     */
     public static void main(String[] args) throws IOException {
         VERSIONS.getLast().write(Path.of(args[0]), written());
     }

@@ -16,7 +16,7 @@ import io.ashlar.dataplane.store.log.write.LogTail;
 import io.ashlar.dataplane.store.log.write.PendingRecord;
 import java.io.IOException;
 
-/** The parts of a device, without anything that decides when. */
+/** The writers of a device without their scheduling, for the golden tests to drive. */
 final class GoldenParts implements IoTaskRunner {
 
     private static final int BUFFER = 64 << 10;

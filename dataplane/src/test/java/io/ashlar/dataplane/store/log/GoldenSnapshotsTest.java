@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The bytes on disk of a device with snapshots: of the mirror's records and of its maps. */
+/** Checks the golden bytes of the records and maps of a device with snapshots. */
 class GoldenSnapshotsTest {
 
     static final List<String> FILES = GoldenDevice.FILES;
@@ -86,7 +86,7 @@ class GoldenSnapshotsTest {
         parts.append(data(2, 11, 4, 1));
         parts.checkpoint();
         for (int i = 0; i < 4; i++) {
-            // As it is already: the segment is to be closed, and not full of what is needed.
+            // Rewrite the same content, to close the segment without filling it with live data.
             parts.append(new JournalRecord.Repair(4, 11, Samples.payload(11, 1)));
         }
         parts.checkpoint();
@@ -104,7 +104,7 @@ class GoldenSnapshotsTest {
     void readsWhatWasWritten() throws IOException {
         ForgetfulDisk disk = GoldenDevice.SNAPSHOTS.disk();
         assertContent(disk);
-        assertContent(disk); // as it was left by that
+        assertContent(disk); // and after the previous open
     }
 
     private static void assertContent(ForgetfulDisk disk) throws IOException {
@@ -130,7 +130,7 @@ class GoldenSnapshotsTest {
                 .payload();
     }
 
-    /** It would take the first record of a snapshot for the end of the log. */
+    /** Older software would treat the first snapshot record as the end of the log. */
     @Test
     void softwareThatKnowsNoSnapshotsRefusesADeviceFromTheFirstOn() throws IOException {
         ForgetfulDisk disk = GoldenDevice.WRITTEN.getLast().disk();
@@ -148,7 +148,9 @@ class GoldenSnapshotsTest {
         }
     }
 
-    /** Writes the golden files anew, under the directory named: for a new version only. */
+    /**
+     * Regenerates the golden files in the given directory. Use this only for a new format version.
+     */
     public static void main(String[] args) throws IOException {
         GoldenDevice.SNAPSHOTS.write(Path.of(args[0]), written());
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The process is killed again and again, a moment after it has opened a full device: each life
- * takes a little of the log, and none has time to clean much. It must never run out (P8).
+ * Repeatedly kills the process shortly after it opens a full device. Each run uses some log space
+ * and has little time to clean, but the device must never run out of segments (P8).
  */
 class KilledWhileFullTest {
 
@@ -66,7 +66,7 @@ class KilledWhileFullTest {
         assertTrue(write(0, MOST));
     }
 
-    /** On a large hard disk each takes ten milliseconds, and there are a hundred thousand. */
+    /** A large hard disk has 100,000 segments, and each header takes 10 ms to read. */
     @Test
     void headersOfSegmentsThatTheCheckpointNeedsAreNotRead() throws IOException {
         AtomicInteger headers = new AtomicInteger();
@@ -93,7 +93,7 @@ class KilledWhileFullTest {
         seq = cacheIdentity == 0 ? 0 : device.recovered().getFirst().last().seq();
     }
 
-    /** After any of its last operations. */
+    /** Simulates a kill after one of the most recent operations. */
     private void kill() {
         int last = disk.operations() - random.nextInt(Math.min(30, disk.operations()));
         ForgetfulDisk.Cursor cursor = disk.new Cursor();

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real process that keeps a real disk's queue full is killed: the kernel ends its writes. */
+/** Kills a real process with direct writes in flight, and checks that the kernel completes them. */
 @Timeout(120)
 final class KilledWhileQueuedTest {
     private static final String ANSWERED = "answered ";
     private static final int BLOCKS = 64;
     private static final int PLACES = 64;
 
-    /** Prepared, so that the writer is faster than the disk. */
+    /** Generated in advance, so that the writer is faster than the disk. */
     private static final List<Payload> PAYLOADS =
             IntStream.range(0, 7).mapToObj(seed -> Samples.payload(seed, BLOCKS)).toList();
 
@@ -69,7 +69,7 @@ final class KilledWhileQueuedTest {
         }
     }
 
-    /** Returns the last seq that the writer had an answer for. */
+    /** Returns the last seq that was acknowledged to the writer. */
     private static long killAfter(int writes, Path directory)
             throws IOException, InterruptedException {
         Process writer =
@@ -108,7 +108,7 @@ final class KilledWhileQueuedTest {
         return PAYLOADS.get((int) (seq % PAYLOADS.size()));
     }
 
-    /** Writes until it is killed, or nobody listens. */
+    /** Writes until it is killed or its output is closed. */
     static final class Writer {
         private Writer() {}
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Space that a device does not need any more returns to its file system. */
+/** Tests that a device returns unused space to its file system. */
 class LogShrinkerTest {
 
     private static final int SEGMENT = 64 << 10;
@@ -62,7 +62,7 @@ class LogShrinkerTest {
         return device;
     }
 
-    /** One block in so many is of a mirror that stays; the other mirror is dropped. */
+    /** Interleaves two mirrors and drops one, so that one block in {@code spread} stays live. */
     private BenchDevice thinnedOut(DeviceFiles files, int spread) throws IOException {
         BenchDevice device = withTwoMirrors(files);
         for (int i = 0; i < WRITES; i++) {
@@ -105,7 +105,7 @@ class LogShrinkerTest {
         again.close();
     }
 
-    /** With a spread of 6 every segment holds something, those in front, too. */
+    /** With a spread of 6, every segment holds live data, including those in the front. */
     @ParameterizedTest
     @ValueSource(ints = {6, 20, WRITES + 1})
     void shrinkingEndsAlsoAfterARestart(int spread) throws IOException {
@@ -122,9 +122,7 @@ class LogShrinkerTest {
         assertHolds(device, WRITES / spread);
     }
 
-    /**
-     * In some, every segment of the front holds a little, and only the log's end lies behind it.
-     */
+    /** With some seeds, every front segment holds some data, and only the log tail lies beyond. */
     @ParameterizedTest
     @ValueSource(ints = {3, 60, 123})
     void blocksThatWereOverwrittenAtRandomEndUpInFront(int seed) throws IOException {

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A device in a real directory, on its real threads. */
+/** Tests a device in a real directory, with its real threads. */
 class LogStoreTest {
 
     @TempDir Path directory;
@@ -269,7 +269,7 @@ class LogStoreTest {
     void aFullDeviceRefusesDataBeforeItAppendsAndStillTrims() {
         client.done(M2, new StoreRequest.Create(label(6, 100_000)));
         long seq = fill(M2, 1);
-        // Of 16 segments 4 are held back; 13/16 of the rest are 78 changes with what they cost.
+        // 4 of 16 segments are reserved; 13/16 of the rest hold 78 changes with their overhead.
         assertTrue(seq > 70, "full after " + seq + " changes of 256 KiB on 32 MiB");
         client.done(M2, zero(1, seq, range(0, 64 * 20), true));
         client.done(M2, new StoreRequest.Persist(new Standing(2, false, 0, Roster.NONE)));
@@ -284,9 +284,7 @@ class LogStoreTest {
         return write(1, seq, new Change.Data(range(seq * 64, 64), payload(seq, 64)), seq - 1);
     }
 
-    /**
-     * Writes 64 blocks a change, each elsewhere, until the device is full; returns the next seq.
-     */
+    /** Writes 64 new blocks per change until the device is full. Returns the next seq. */
     private long fill(MirrorId mirror, long from) {
         client.done(mirror, new StoreRequest.Sync());
         long seq = from;
@@ -299,7 +297,7 @@ class LogStoreTest {
         return seq;
     }
 
-    /** Linux gives up all locks of a process on a file when it closes any handle to that. */
+    /** Linux releases all of a process's locks on a file when it closes any descriptor for it. */
     @Test
     void aRefusedSecondOpenTakesNothingFromTheFirst() throws Exception {
         assertCode(ErrorCode.IN_USE, CLUSTER);
@@ -387,7 +385,7 @@ class LogStoreTest {
         assertEquals(payload(1, 3), client.read(M1, range(10, 3)));
     }
 
-    /** An answer of the device's thread submits them, so that all are in its next batch. */
+    /** The appends are submitted from a reply on the device thread, so they form one batch. */
     @Test
     void appendsOfOneBatchAreAnsweredInOneTaskInTheirOrder() throws InterruptedException {
         BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
@@ -410,7 +408,7 @@ class LogStoreTest {
         assertEquals(List.of(1, 2, 3), answered);
     }
 
-    /** Long before the device is short of space, or a checkpoint is due for recovery's sake. */
+    /** Reuse starts long before space is short or a regular checkpoint is due. */
     @Test
     void segmentsThatWereOverwrittenAreUsedAgainSoon(@TempDir Path large) throws IOException {
         store.close();

@@ -20,7 +20,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What a snapshot costs a device that has many. */
+/** Tests the memory and I/O cost of having many snapshots. */
 class ManySnapshotsTest {
 
     private static final long CAPACITY = 32L << 20;
@@ -58,7 +58,7 @@ class ManySnapshotsTest {
         change(device, new Change.Snapshot(new SnapshotId(seq + 1)));
     }
 
-    /** Of a mirror of 1 TiB each map has a million pages. */
+    /** Each map of a 1 TiB mirror has a million pages. */
     @Test
     void oldVersionsTakeMemoryForWhatTheyAre() throws IOException {
         BenchDevice device = device(1 << 20, 1 << 10);
@@ -73,7 +73,7 @@ class ManySnapshotsTest {
         assertTrue(each < 1 << 20, each + " bytes a snapshot");
     }
 
-    /** The maps of old versions are let go of, and are not needed to put one more aside. */
+    /** Evicted pages of old versions need not be loaded to preserve another version. */
     @Test
     void aChangeReadsAsFewMapsWithManySnapshots() throws IOException {
         int pages = 40;

@@ -20,10 +20,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Maps that are far larger than their memory: what is stored of them, and what is read. */
+/** Tests what is stored and read of block maps that are far larger than their memory. */
 final class MapIndexTest {
 
-    /** In three parts of the index. */
+    /** Enough pages for three index parts. */
     private static final int PAGES = 300;
 
     private static final LogOptions OPTIONS = new LogOptions(1 << 20, 8 << 20, 4 << 20, 0, 16, 1);
@@ -32,7 +32,7 @@ final class MapIndexTest {
     private BenchDevice device;
     private long seq;
 
-    /** A block in each page, stored by checkpoints. */
+    /** Writes one block in each page, and checkpoints. */
     @BeforeEach
     void fill() throws IOException {
         DeviceFormat.format(
@@ -68,9 +68,7 @@ final class MapIndexTest {
                 device.settle(Samples.M1, Samples.write(1, seq, change, seq - 1)));
     }
 
-    /**
-     * As many changes of one page as it takes, so that a checkpoint begins and ends behind them.
-     */
+    /** Writes to one page until a new checkpoint has started and finished. */
     private void checkpoint() {
         for (int i = 0; i < 1200; i++) {
             write(0, 9);
@@ -87,7 +85,7 @@ final class MapIndexTest {
         return Objects.requireNonNull(map().index().get(page));
     }
 
-    /** P7: what a mirror missed is found without reading the map of all that it holds. */
+    /** P7: the blocks that a mirror missed are found without reading its entire map. */
     @Test
     void readsOnlyPagesThatMayHaveChanged() throws IOException {
         long before = seq;
@@ -136,7 +134,9 @@ final class MapIndexTest {
         assertEquals(BlockEntry.HOLE, map().page(200).kind(254));
     }
 
-    /** Else the others' changes would wait for memory until all of a large one is given up. */
+    /**
+     * Otherwise other mirrors' writes would wait for map memory until a large mirror is reclaimed.
+     */
     @Test
     void checkpointsRunWhileADroppedMirrorIsReclaimed() throws IOException {
         device.settle(Samples.M2, new StoreRequest.Create(Samples.label(2, 32L * Blocks.PER_PAGE)));
@@ -160,7 +160,7 @@ final class MapIndexTest {
         device.close();
     }
 
-    /** One that was dropped when the process ended gives its space back little by little. */
+    /** If the process died while reclaiming a mirror, reclaiming continues in the background. */
     @Test
     void aDroppedMirrorIsForgottenAfterTheDeviceIsOpened() throws IOException {
         long room = device.roomBytes();
@@ -171,7 +171,7 @@ final class MapIndexTest {
         device.flush();
         long read = device.device().cache.fetches();
         assertTrue(read > 0 && read < 20, read + " pages and parts of the index read in one step");
-        device.close(); // once there is nothing to do
+        device.close(); // waits for the background work
         assertEquals(0, device.device().segments.keptBlocks());
         assertTrue(device.roomBytes() > room + 2L * PAGES * Blocks.SIZE);
     }

@@ -6,10 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
 
-/** What was asked for one mirror's id, and what was promised about it after which operation. */
+/**
+ * Records the requests for one mirror id, and the guarantees that hold after each disk operation.
+ */
 final class MirrorHistory {
 
-    /** A promise: from operation {@code since} on at least {@code level} holds. */
+    /** From disk operation {@code since} on, recovery must reach at least {@code level}. */
     private record Promise(int since, long level) {}
 
     private static long promised(List<Promise> promises, int done) {
@@ -20,7 +22,7 @@ final class MirrorHistory {
                 .orElse(0);
     }
 
-    /** The time between one creation and the drop after it. */
+    /** The lifetime of a mirror, from its creation to its drop. */
     static final class Incarnation {
 
         private final ModelMirror model = new ModelMirror();
@@ -60,13 +62,13 @@ final class MirrorHistory {
             accepted.add(new Promise(now, epoch));
         }
 
-        /** Whether a recovered content is one that a crash after {@code done} may leave. */
+        /** Returns whether this content is allowed after a crash at operation {@code done}. */
         boolean allows(String text, int done, boolean powerLost) {
             long least = promised(powerLost ? durable : written, done);
             return texts.lastIndexOf(text) >= least;
         }
 
-        /** For a message: which prefix the content is, and which it may be. */
+        /** Describes which prefix was recovered and which are allowed, for a failure message. */
         String describe(String text, int done, boolean powerLost) {
             return "prefix "
                     + texts.lastIndexOf(text)
@@ -100,7 +102,7 @@ final class MirrorHistory {
         return incarnation().model;
     }
 
-    /** The number of the incarnation, from 1. Events alternate: 1 create, 2 drop, 3 create. */
+    /** Returns the incarnation's number, from 1. Events alternate: 1 create, 2 drop, 3 create. */
     int create(int now) {
         incarnations.add(new Incarnation());
         submitted.add(now);

@@ -15,10 +15,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What a mirror is, said as simply as can be: the reference that the store is held against. */
+/** A minimal in-memory mirror, the reference model for the store. */
 final class ModelMirror {
 
-    /** A version of a block: its kind, seq, and checksum of its bytes (0 without). */
+    /** A block version: its kind, its seq, and the checksum of its data or 0. */
     record Cell(byte kind, long seq, int checksum) {}
 
     private static final Cell NEVER = new Cell(PageImage.HOLE, 0, 0);
@@ -111,7 +111,7 @@ final class ModelMirror {
                         .toList();
     }
 
-    /** What a snapshot says of a block. */
+    /** Returns a block's version in a snapshot. */
     Cell asOf(long block, Cut cut) {
         return cells.getOrDefault(block, List.of(NEVER)).reversed().stream()
                 .filter(cell -> cell.seq <= cut.at().seq())
@@ -119,7 +119,9 @@ final class ModelMirror {
                 .orElse(NEVER);
     }
 
-    /** What a block holds, and what snapshots need of it, which of a stale one nobody knows. */
+    /**
+     * Returns a block's current version, and the old ones that snapshots need unless it is stale.
+     */
     private List<Cell> versions(long block) {
         List<Cell> versions = new ArrayList<>();
         for (Cut cut : stale.contains(block) ? List.<Cut>of() : cuts) {
@@ -134,7 +136,7 @@ final class ModelMirror {
         return versions;
     }
 
-    /** All of it as one text: two mirrors are alike if their texts are. */
+    /** Renders the entire state as text. Two mirrors are equal if their texts are. */
     static String text(
             Position last, BlockSet stale, List<Cut> cuts, SortedMap<Long, List<Cell>> cells) {
         StringBuilder text = new StringBuilder(last.toString());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A device whose disk takes the bytes of a queued write at the last moment, or never. */
+/** Tests a device on a disk that completes direct writes as late as possible, or never. */
 final class QueuedWritesTest implements FaultyFiles.Fault {
     private static final int SEGMENT = 2 << 20;
     private static final int BLOCKS = 4096;
@@ -134,7 +134,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         file.sync();
     }
 
-    /** One batch of writes with so many blocks each, all of them answered. */
+    /** Submits one batch of writes with these lengths in blocks, and checks that all succeed. */
     private void batch(int... lengths) {
         List<List<StoreAnswer>> answers = new ArrayList<>();
         for (int blocks : lengths) {
@@ -161,7 +161,7 @@ final class QueuedWritesTest implements FaultyFiles.Fault {
         }
     }
 
-    /** The cache takes so many of a hundred after all. */
+    /** The parameter is the percentage of direct writes that fall back to the page cache. */
     @ParameterizedTest
     @ValueSource(ints = {0, 30})
     void batchesOfAnySizeSurviveAKill(int declined) throws IOException {

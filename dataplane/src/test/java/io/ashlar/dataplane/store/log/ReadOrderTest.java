@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads that pass by the device's thread and what they must not pass, on real threads. */
+/** Tests with real threads that fast-path reads never overtake earlier changes. */
 final class ReadOrderTest {
 
     private static final int BLOCKS = 4 << 8;
@@ -46,7 +46,7 @@ final class ReadOrderTest {
     private LogStore store;
     private BlockingClient client;
 
-    /** Writes to the log wait for the test, and so do reads of the cache, before they are done. */
+    /** Blocks writes to the log, and reads from the page cache, until the test releases them. */
     private final FaultyFiles.Fault fault =
             new FaultyFiles.Fault() {
                 @Override
@@ -128,7 +128,7 @@ final class ReadOrderTest {
         client.done(M1, Samples.write(1, 2, 300, payload(2, 1)));
         client.done(M2, Samples.write(1, 1, 10, payload(3, 1)));
         writes.drainPermits();
-        // The device's thread waits with the first, so the second is not even looked at.
+        // The device thread blocks on the first append, so the second is still queued.
         List<CompletableFuture<StoreAnswer>> appends = new ArrayList<>();
         appends.add(submitted(M2, Samples.write(1, 2, 600, payload(4, 1))));
         while (writes.getQueueLength() == 0) {
@@ -166,7 +166,7 @@ final class ReadOrderTest {
         assertInstanceOf(StoreAnswer.Done.class, append.join());
     }
 
-    /** A descriptor that is closed may be another file's a moment later. */
+    /** A closed descriptor may be reused for another file immediately. */
     @Test
     void closesNoFileThatIsBeingRead() throws Exception {
         client.done(M1, Samples.write(1, 1, 10, payload(1, 1)));
@@ -189,8 +189,8 @@ final class ReadOrderTest {
     }
 
     /**
-     * Two mirrors overwrite at random, more than the device holds several times over, with so few
-     * pages of maps in memory that they come and go. Each read is for what its thread asked before.
+     * Two mirrors randomly overwrite several times the device's capacity, while map pages are
+     * constantly evicted. Each read must see the writes that its thread submitted before it.
      */
     @Test
     void everyReadSeesExactlyWhatWasSubmittedBeforeIt() throws Exception {

@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only a real file system on a real block device shows. For root only. */
+/** Tests that need a real file system on a block device. They require root. */
 class RealFileSystemsTest {
 
     private static final int BLOCKS = 256;
@@ -48,7 +48,7 @@ class RealFileSystemsTest {
         client.done(Samples.M1, Samples.write(1, seq, change, seq - 1));
     }
 
-    /** There, overwriting a segment or a table needs new space. */
+    /** On btrfs, overwriting a segment or a table needs new space. */
     @Test
     void aFullBtrfsRefusesWritesAndDoesNotFailTheDevice() throws IOException {
         Path mount = directory.resolve("disk");
@@ -88,7 +88,7 @@ class RealFileSystemsTest {
         }
     }
 
-    /** A short write leaves the log's end inside a sector, where no direct write can begin. */
+    /** A short write leaves the log's end inside a sector, where no direct write can start. */
     @Test
     void aDiskWith4KiBSectorsKeepsItsDirectWrites() throws IOException {
         Path mount = directory.resolve("disk");

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The power goes, comes back, and goes again while the device is being opened: after every
- * operation of that. Whoever opens it then finds what the first crash had to leave.
+ * Simulates a second power loss after every file operation of recovery. The next recovery must
+ * still meet the guarantees that held at the first crash.
  */
 @Tag("long")
 class RecoveryCrashTest {

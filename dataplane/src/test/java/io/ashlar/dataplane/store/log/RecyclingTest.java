@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A device with space to spare writes where it has written before: that memory is cached. */
+/** Tests that a device with spare space reuses segments, whose pages are still cached. */
 class RecyclingTest {
 
     private static final int SEGMENT = 4 << 20;

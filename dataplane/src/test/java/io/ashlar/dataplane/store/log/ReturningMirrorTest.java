@@ -29,14 +29,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A mirror was away while snapshots were made, and is copied to as by a resync. */
+/** Tests the resync of a mirror that was offline while snapshots were taken. */
 class ReturningMirrorTest {
 
     private static final long CAPACITY = 32L << 20;
     private static final int SNAPSHOTS = 24;
     private static final int BLOCKS = 300;
 
-    /** Those that change between two snapshots, in two pages. */
+    /** The blocks that change between two snapshots. They span two pages. */
     private static final BlockRange BUSY = range(230, 50);
 
     private final ForgetfulDisk disk = new ForgetfulDisk();
@@ -48,7 +48,7 @@ class ReturningMirrorTest {
     void open() throws IOException {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
-        // This disk copies a file that grows: all at once is quicker.
+        // Size the file once, because this disk copies a file whenever it grows.
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         device = new BenchDevice(disk, new DeviceEnvironment(Samples.boot("boot-1"), () -> 5));
         for (MirrorId mirror : List.of(M1, M2)) {
@@ -94,7 +94,7 @@ class ReturningMirrorTest {
         assertEquals(device.settle(M1, now), device.settle(M2, now));
     }
 
-    /** As the coordinator's {@code Resync}; returns how many blocks with bytes that took. */
+    /** Copies like the coordinator's resync, and returns the number of data blocks copied. */
     private long copyWhatChangedSince(long left) {
         StoreAnswer answer = device.settle(M1, new StoreRequest.ListChanged(left));
         BlockSet stale = new BlockSet(assertInstanceOf(StoreAnswer.Changed.class, answer).blocks());

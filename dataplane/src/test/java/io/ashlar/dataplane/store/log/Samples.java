@@ -17,7 +17,7 @@ import io.ashlar.dataplane.store.log.format.PageCacheIdentity;
 import java.util.Random;
 import java.util.UUID;
 
-/** Values that the tests share. */
+/** Test values that the store's tests share. */
 public final class Samples {
 
     static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
@@ -27,7 +27,7 @@ public final class Samples {
 
     private Samples() {}
 
-    /** On a file system that does not tell how long it has been in use. */
+    /** Returns the identity for a file system that does not expose its mount. */
     static PageCacheIdentity boot(String id) {
         return new PageCacheIdentity(id, "");
     }
@@ -43,7 +43,7 @@ public final class Samples {
                 blocks);
     }
 
-    /** Blocks of random bytes that {@code seed} decides. */
+    /** Returns blocks of pseudo-random bytes for a seed. */
     static Payload payload(long seed, int blocks) {
         byte[] bytes = new byte[blocks << Blocks.SHIFT];
         new Random(seed).nextBytes(bytes);

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The bytes of a file in memory, in pieces that copies share until one of them writes there: tests
- * make thousands of copies, and change little in each.
+ * An in-memory file with copy-on-write pieces. Tests make thousands of copies, and change little in
+ * each.
  */
 final class SharedBytes {
 
@@ -64,7 +64,7 @@ final class SharedBytes {
         piece(place >> SHIFT)[place & PIECE - 1] ^= (byte) (1 << bit % 8);
     }
 
-    /** Returns how many bytes there were. */
+    /** Returns the number of bytes read. */
     int read(ByteBuffer target, long at) {
         int count = Math.clamp(length - at, 0, target.remaining());
         int left = count;
@@ -96,7 +96,7 @@ final class SharedBytes {
         length = Math.max(length, end);
     }
 
-    /** To write to. */
+    /** Returns a writable piece, and copies it first if it is shared. */
     private byte[] piece(int index) {
         if (!own[index]) {
             pieces[index] = pieces[index].clone();

@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A real ext4 shuts itself down, as it does after an error of its disk, and is mounted again: what
- * was not synced is gone, and the machine never stopped. For root only.
+ * Shuts down a real ext4, as after a disk error, and mounts it again. Unsynced writes are lost
+ * although the machine did not reboot. Requires root.
  */
 class ShutDownFileSystemTest {
 
@@ -95,7 +95,7 @@ class ShutDownFileSystemTest {
         }
     }
 
-    /** A container's mounts are new at each start, and the page cache is the machine's. */
+    /** A restarted container has new mounts, but shares the machine's page cache. */
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs", "btrfs"})
     void anotherMountOfTheSameFileSystemIsNoLoss(String type) throws IOException {
@@ -113,7 +113,7 @@ class ShutDownFileSystemTest {
         assertEquals(List.of(before.bootId()), List.of(PageCacheIdentity.of(disk).bootId()));
     }
 
-    @SuppressWarnings("restricted") // the functions named, with their types
+    @SuppressWarnings("restricted") // the descriptors match the C functions
     private void shutDown() throws Throwable {
         Linker linker = Linker.nativeLinker();
         MethodHandle open =

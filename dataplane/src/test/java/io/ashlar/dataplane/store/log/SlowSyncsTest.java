@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients that write faster than the disk syncs, on a device that has hardly a free segment: space
- * comes back late, and what is left of it belongs to the cleaner and to checkpoints.
+ * Clients write faster than the disk syncs, on a device with almost no free segments. Space is
+ * freed late, and the remainder must stay available to the cleaner and to checkpoints.
  */
 @Tag("long")
 class SlowSyncsTest {
@@ -37,7 +37,7 @@ class SlowSyncsTest {
         new Story(seed).run();
     }
 
-    /** Who writes one mirror, and begins anew behind what it holds when a change was refused. */
+    /** Writes one mirror. After a refused change, it continues from the mirror's last position. */
     private static final class Writer {
 
         private final ForgetfulDisk disk;
@@ -73,7 +73,7 @@ class SlowSyncsTest {
             }
         }
 
-        /** Until nothing is without an answer any more. */
+        /** Runs the device until every request is answered. */
         void settle() {
             wasRefused = false;
             for (int i = 0; i < 10_000 && !asked.isEmpty(); i++) {
@@ -152,7 +152,7 @@ class SlowSyncsTest {
             assertFalse(writer.wasRefused, "trims and what they make room for");
         }
 
-        /** Long ones, short ones close together, short ones each on a page of its own, trims. */
+        /** Returns a long write, a short clustered one, a short one on its own page, or a trim. */
         private Change change(int pattern) {
             return switch (pattern) {
                 case 0 -> data(random.nextInt(12) * 256L, 64 + random.nextInt(128));

@@ -29,7 +29,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Old versions come and go while a checkpoint stores more pages than it does at once. */
+/** Tests adding and freeing old versions during a checkpoint that takes several steps. */
 class SnapshotCheckpointTest {
 
     private static final long CAPACITY = 32L << 20;
@@ -111,7 +111,7 @@ class SnapshotCheckpointTest {
         assertArrayEquals(then, asOf);
     }
 
-    /** The count of each segment is that of the entries that name a place in it. */
+    /** Checks each segment's live count against the map entries that point into it. */
     private static void assertCounts(Device device) {
         int[] counts = new int[device.segments.count()];
         for (MirrorState mirror : device.mirrors.values()) {

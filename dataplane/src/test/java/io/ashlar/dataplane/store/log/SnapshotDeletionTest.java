@@ -28,7 +28,10 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Giving up a snapshot visits the pages that changed after it, and leaves nothing behind. */
+/**
+ * Tests that deleting a snapshot visits only pages that changed after it, and frees all its
+ * versions.
+ */
 class SnapshotDeletionTest {
 
     private static final long CAPACITY = 8L << 20;
@@ -47,7 +50,7 @@ class SnapshotDeletionTest {
         device = open(disk, "boot-1");
     }
 
-    /** The first block of each page is written. */
+    /** Creates a mirror, and writes the first block of each page. */
     private void create(int pages) {
         done(new StoreRequest.Create(Samples.label(1, (long) pages * Blocks.PER_PAGE)));
         now = new int[pages];
@@ -157,9 +160,7 @@ class SnapshotDeletionTest {
         assertEquals(live - Blocks.SIZE, device.device().segments.liveBytes());
     }
 
-    /**
-     * The second and third deletion come when the pass for the first has left their pages behind.
-     */
+    /** The second and third deletions arrive after the first prune pass has passed their pages. */
     @Test
     void noCrashDuringDeletionsLosesAVersionOrKeepsOneTooMany() throws IOException {
         create(24);

@@ -37,9 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An extent on two mirrors under random changes and snapshots, of which each is held against a copy
- * of the whole that was made with it. One mirror leaves now and then, has changes of its own that
- * never count, and returns under load. The device is small: the cleaner moves old versions, too.
+ * Applies random changes and snapshots to an extent with two mirrors, and compares each snapshot
+ * with a full copy taken at the same time. One mirror occasionally leaves, diverges, and is
+ * resynced under load. The device is small, so the cleaner also moves old versions.
  */
 class SnapshotModelTest {
 
@@ -55,7 +55,7 @@ class SnapshotModelTest {
     private final Map<Long, Cut> cuts = new TreeMap<>();
     private int[] now = new int[BLOCKS];
 
-    /** Seqs of the blocks' last changes, now and as every snapshot has them that there ever was. */
+    /** The seq of each block's last change, now and in every snapshot ever taken. */
     private final long[] changed = new long[BLOCKS];
 
     private final TreeMap<Long, long[]> changedAt = new TreeMap<>();
@@ -65,7 +65,7 @@ class SnapshotModelTest {
     private long seq;
     private long nextSnapshot = 1;
 
-    /** Seq at which the second mirror left; -1 while it is there. */
+    /** The seq at which the second mirror left, or -1 while it is in sync. */
     private long left = -1;
 
     private final BlockSet stale = new BlockSet();
@@ -163,7 +163,7 @@ class SnapshotModelTest {
         changedAt.put(seq, changed.clone());
     }
 
-    /** On every mirror that is there, or returns. */
+    /** Applies a change to every mirror that is in sync or resyncing. */
     private void change(Change change) {
         seq++;
         done(M1, Samples.write(epoch, seq, change, seq - 1));
@@ -183,7 +183,7 @@ class SnapshotModelTest {
         }
     }
 
-    /** With changes, and perhaps a snapshot, that never count. */
+    /** Takes the second mirror offline, with uncommitted changes and perhaps a snapshot. */
     private void leave() {
         if (left >= 0 || !stale.isEmpty()) {
             return;
@@ -202,7 +202,7 @@ class SnapshotModelTest {
         epoch++;
     }
 
-    /** Begins a resync, or copies on. */
+    /** Starts or continues a resync. */
     private void copySome() {
         if (left >= 0) {
             stale.addAll(changed(M1));
@@ -261,7 +261,7 @@ class SnapshotModelTest {
         }
     }
 
-    /** Since any snapshot, most of which are long gone. */
+    /** Checks the changed blocks since an earlier snapshot, which has usually been deleted. */
     private void checkChanges(MirrorId mirror, Cut cut) {
         long[] last = changedAt.getOrDefault(cut.at().seq(), changed);
         int first = random.nextInt(BLOCKS / 2);
@@ -286,7 +286,7 @@ class SnapshotModelTest {
         return assertInstanceOf(StoreAnswer.Blocks.class, answer).payload().checksums();
     }
 
-    /** After the last snapshot nothing is left of any, and the space is as without. */
+    /** Deletes all snapshots, and checks that all their space is freed. */
     private void giveUpAll() {
         for (MirrorId mirror : List.of(M1, M2)) {
             done(mirror, new StoreRequest.KeepSnapshots(Set.of(), KnownIds.below(nextSnapshot)));

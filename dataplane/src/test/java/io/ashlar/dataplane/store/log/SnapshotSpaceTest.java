@@ -23,14 +23,17 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots on a device that fills up (P8): few blocks a page, so that maps take as much. */
+/**
+ * Tests snapshots on a device that fills up (P8). Writes are sparse, so map pages take as much
+ * space as data.
+ */
 class SnapshotSpaceTest {
 
     private static final long CAPACITY = 32L << 20;
     private static final int PAGES = 1 << 12;
     private static final int BLOCKS_A_PAGE = 1;
 
-    /** Fewer than find room in the margin, each with a page of a map. */
+    /** A number of changes that fits into the margin, each with its own map page. */
     private static final int MARGIN_CHANGES = 80;
 
     private BenchDevice device;
@@ -42,7 +45,7 @@ class SnapshotSpaceTest {
     void open() throws IOException {
         DeviceFormat.format(
                 disk, new Superblock(Samples.DEVICE, Samples.CLUSTER, CAPACITY, 1 << 20, 512));
-        // This disk copies a file that grows: all at once is quicker.
+        // Size the file once, because this disk copies a file whenever it grows.
         disk.open(LogFile.NAME).orElseThrow().write(ByteBuffer.allocate(1), CAPACITY - 1);
         device =
                 new BenchDevice(
@@ -77,7 +80,7 @@ class SnapshotSpaceTest {
                         payload(page, BLOCKS_A_PAGE)));
     }
 
-    /** Pages that hold nothing yet, until there are so many or the device is full. */
+    /** Writes to new pages until there are this many or the device is full. */
     private void fill(int pages) {
         while (written < pages && writeTo(written) instanceof StoreAnswer.Done) {
             written++;
@@ -92,7 +95,9 @@ class SnapshotSpaceTest {
         return change(new Change.Zero(range((long) page * Blocks.PER_PAGE, BLOCKS_A_PAGE), true));
     }
 
-    /** What a snapshot may take is asked for before it has a seq: then it is refused no more. */
+    /**
+     * The coordinator checks the space before a snapshot gets its seq. The device never refuses it.
+     */
     @Test
     void aSnapshotOfAFullDeviceLeavesTheMarginToChangesInFlight() {
         while (device.roomBytes() > 0 && writeTo(written) instanceof StoreAnswer.Done) {
@@ -124,7 +129,7 @@ class SnapshotSpaceTest {
         assertDone(writeTo(0));
     }
 
-    /** Where zeros take space for maps alone, and old versions take as much again. */
+    /** Zeros take space only for map pages, and their old versions take as much again. */
     @Test
     void trimsGoOnAfterASnapshotOfADeviceThatIsFullThen() {
         int zeroed = 1900;

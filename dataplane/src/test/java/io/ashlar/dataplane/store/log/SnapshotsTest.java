@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a device says of snapshots, in a real directory, on its real threads. */
+/** Tests snapshots on a device in a real directory, with its real threads. */
 class SnapshotsTest {
 
     private static final long BLOCKS = 1000;
@@ -210,7 +210,7 @@ class SnapshotsTest {
         assertEquals(1, store.recovered().getFirst().stale().size());
     }
 
-    /** Else the mirror would take a block for stale that its coordinator copies no more. */
+    /** Otherwise a block would stay stale although the coordinator no longer copies it. */
     @Test
     void aResyncEndsSnapshotsThatWereDeletedWhileTheMirrorWasAway() {
         client.done(M1, write(1, 1, 10, payload(1, 2)));
@@ -225,7 +225,7 @@ class SnapshotsTest {
         assertEquals(1, store.recovered().getFirst().stale().size());
     }
 
-    /** The source of the resync has not heard of the deletion yet. */
+    /** The source of the resync does not know of the deletion yet. */
     @Test
     void aResyncDoesNotBringBackASnapshotWhoseOldVersionsWereDropped() {
         client.done(M1, write(1, 1, 10, payload(1, 1)));
@@ -257,7 +257,7 @@ class SnapshotsTest {
         assertEquals(payload(1, 1), client.read(M1, range(10, 1)));
     }
 
-    /** What a mirror keeps room for, another snapshot need not ask for. */
+    /** A later snapshot need not reserve that space again. */
     @Test
     void copiesReserveSpaceForOldVersions() {
         Cut cut = new Cut(new SnapshotId(3), new Position(1, 4));
@@ -278,7 +278,7 @@ class SnapshotsTest {
         assertEquals(0, assertInstanceOf(StoreAnswer.Cuts.class, answer).nextBytes());
     }
 
-    /** Older software could not open it any more, for nothing. */
+    /** Raising the format version would needlessly lock out older software. */
     @Test
     void aSnapshotThatIsRefusedLeavesTheDeviceAsItWas() throws IOException {
         BlockSet stale = new BlockSet();

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * A record that an earlier use of a segment left behind, at the right place and with the right
- * number, is told apart by its salt alone.
+ * Tests that the salt identifies a record left over from a segment's earlier use, even if its
+ * offset and number are the expected ones.
  */
 class StaleRecordsTest {
 
@@ -23,16 +23,16 @@ class StaleRecordsTest {
         assertEquals(new Position(1, 1), lastAfterTwoCrashes(() -> ++salt));
     }
 
-    /** The planted bug: segments whose uses cannot be told apart. Without salts it shows. */
+    /** The control case: with a constant salt, the leftover record is replayed. */
     @Test
     void withoutSaltsItWouldBe() throws IOException {
         assertEquals(new Position(1, 2), lastAfterTwoCrashes(() -> 7));
     }
 
     /**
-     * 1. Two changes are appended; power fails, the first write, with the segment's header, is
-     * lost, the second is on the disk. 2. Another first change is appended in the same segment;
-     * power fails, all is on the disk, and right behind the change lies the second one of before.
+     * Simulates two power losses. In the first, one change and the segment header are lost, but a
+     * second change reaches the disk. Then a new first change is written to the same segment and
+     * survives the second power loss, with the old second change directly behind it.
      */
     private Position lastAfterTwoCrashes(LongSupplier salts) throws IOException {
         ForgetfulDisk disk = new ForgetfulDisk();

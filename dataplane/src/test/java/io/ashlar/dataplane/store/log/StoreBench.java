@@ -24,9 +24,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Measures one device in DIRECTORY, driven by {@code ops/bench/store}. In mode {@code workloads}
- * each line of its input is a workload and its seconds, each line of its output what came of it, as
- * JSON.
+ * Benchmarks one device in a directory, driven by {@code ops/bench/store}. In mode {@code
+ * workloads}, each input line names a workload and its duration in seconds, and each output line is
+ * a result in JSON.
  */
 final class StoreBench {
 
@@ -58,7 +58,7 @@ final class StoreBench {
 
     public static void main(String[] args) throws IOException {
         Path directory = Path.of(args[0]);
-        // What is deleted lies there twice, and a third of the device stays free.
+        // The snapshot doubles the data, and a third of the device stays free.
         ByteSize capacity =
                 args[1].equals("deletion")
                         ? new ByteSize((3L * Integer.parseInt(args[2])) << 30)
@@ -88,7 +88,7 @@ final class StoreBench {
         }
     }
 
-    /** Uniform random overwrites of a device so full: a line an interval. */
+    /** Runs uniform random overwrites at a given utilization, and prints one line per interval. */
     private static void steady(Path directory, int percentFull, int seconds, LogOptions options) {
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER, options)) {
             StoreBench bench = new StoreBench(store);
@@ -111,7 +111,10 @@ final class StoreBench {
         }
     }
 
-    /** 100 GiB mapped (allocated zeros), then changes all over it, and the time to open that. */
+    /**
+     * Maps 100 GiB as allocated zeros, writes all over it, and measures the time to open the
+     * device.
+     */
     private static void recovery(Path directory) {
         int blocks = 100 << 18;
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
@@ -138,8 +141,8 @@ final class StoreBench {
     }
 
     /**
-     * Overwrites of 512 MiB at random without snapshots, after one, and after so many: the device
-     * stays so empty that the cleaner has as little to do with them as without.
+     * Measures random overwrites of 512 MiB with no, one and many snapshots. The device stays empty
+     * enough that snapshots add no work for the cleaner.
      */
     private static void snapshots(Path directory, int most, LogOptions options) {
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER, options)) {
@@ -159,7 +162,7 @@ final class StoreBench {
         }
     }
 
-    /** Overwrites for a second, with a snapshot in the middle of it or none. */
+    /** Overwrites for one second, optionally with snapshots in the middle. */
     private void secondWithSnapshots(int count) {
         long middle = System.nanoTime() + 500_000_000;
         AtomicInteger left = new AtomicInteger(count);
@@ -184,7 +187,7 @@ final class StoreBench {
         }
     }
 
-    /** All of so many GiB changed since a snapshot, which is deleted while clients write. */
+    /** Overwrites all data after a snapshot, then deletes the snapshot while clients write. */
     private static void deletion(Path directory, int gib, LogOptions options) {
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER, options)) {
             StoreBench bench = new StoreBench(store);
@@ -214,7 +217,10 @@ final class StoreBench {
                 "{\"when\": \"%s\", \"second\": %d, %s%n", when, second, line.substring(1));
     }
 
-    /** A few changes lie between them; in the end all are given up, and space is awaited. */
+    /**
+     * Takes snapshots with a few changes between them, and finally deletes them and waits for the
+     * space.
+     */
     private void afterSnapshots(int count) {
         for (int id = 1; id <= count; id++) {
             done(change(new Change.Snapshot(new SnapshotId(id))));
@@ -234,7 +240,7 @@ final class StoreBench {
         return use.join();
     }
 
-    /** Verifies 512 MiB page by page, first as written in order, then as written at random. */
+    /** Scrubs 512 MiB page by page, first after sequential and then after random writes. */
     private static void scrub(Path directory) {
         try (LogStore store = LogStore.open(directory, Samples.CLUSTER)) {
             StoreBench bench = new StoreBench(store);
@@ -283,7 +289,7 @@ final class StoreBench {
 
     private String run(String workload, double seconds) {
         return switch (workload) {
-            // Every segment is written once: from then on the log runs in recycled ones.
+            // Write every segment once, so that later workloads run in reused segments.
             case "fill" -> measure(seconds, (2 * CAPACITY.bytes()) >> 20, 8, false, this::write);
             case "append-1" -> measure(seconds, NO_LIMIT, 1, true, this::overwrite);
             case "append-32" -> measure(seconds, NO_LIMIT, 32, true, this::overwrite);
@@ -325,7 +331,7 @@ final class StoreBench {
         return new StoreRequest.Read(new BlockRange(random.nextInt(blocks), 1));
     }
 
-    /** Runs for so long or so often, and says how fast and at what cost of the whole process. */
+    /** Runs up to a time or request limit, and reports the rate and the process's CPU cost. */
     private String measure(
             double seconds, long most, int depth, boolean durable, Requests requests) {
         Semaphore permits = new Semaphore(depth);

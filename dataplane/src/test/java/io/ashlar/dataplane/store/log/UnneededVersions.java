@@ -5,12 +5,12 @@ import io.ashlar.dataplane.store.log.state.MapPage;
 import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.util.List;
 
-/** Finds what a device keeps for snapshots that it does not have. */
+/** Finds old versions that a device retains although no snapshot needs them. */
 final class UnneededVersions {
 
     private UnneededVersions() {}
 
-    /** How many old versions no snapshot needs, when the device has nothing left to do. */
+    /** Returns the number of such versions. The device must have finished its background work. */
     static long on(BenchDevice device) {
         device.pass(1);
         long unneeded = 0;

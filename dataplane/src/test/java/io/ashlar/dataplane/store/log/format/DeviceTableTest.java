@@ -31,7 +31,7 @@ class DeviceTableTest {
         return DeviceTable.decode(bytes.order(ByteOrder.LITTLE_ENDIAN));
     }
 
-    /** Software that does not know the last field reads all before it, and nothing behind. */
+    /** Older software reads the fields that it knows, and ignores the rest. */
     @Test
     void theMountFollowsTheRows() {
         DeviceTable table = new DeviceTable(IDENTITY, false, false, 0, List.of());

@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Reads for which a disk is needed that may be slow. */
+/** Tests concurrent disk reads, some of which stall. */
 final class DiskReadsTest {
 
     private final DiskReads reads = new DiskReads("test", 3);
     private final List<Slow> all = new ArrayList<>();
 
-    /** The disk has it when the test says so. */
+    /** A read that completes when the test releases it. */
     private static final class Slow implements DiskReads.Read {
 
         private final CountDownLatch there = new CountDownLatch(1);
