@@ -42,13 +42,14 @@ final class ChangedSince {
     /** Whether the extent's history certainly still has every change up to a position. */
     static boolean survived(Position then, ExtentRow row) {
         List<EpochStart> history = row.history();
+        if (row.lossesRecorded() && !shares(then, row.losses().starts())) {
+            return false;
+        }
         if (row.lossyActivations() == 0 || shares(then, history)) {
             return true;
         }
         // The first entry merges old epochs, lossy or not, so use the list of losses instead.
-        return row.lossesRecorded()
-                && shares(then, row.losses().starts())
-                && shares(then, history.subList(1, history.size()));
+        return row.lossesRecorded() && shares(then, history.subList(1, history.size()));
     }
 
     private static boolean shares(Position then, List<EpochStart> starts) {

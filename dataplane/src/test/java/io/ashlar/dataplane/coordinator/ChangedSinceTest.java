@@ -123,7 +123,8 @@ class ChangedSinceTest {
         put(row().withLosses(LossHistory.NONE));
         takeOver(1);
         Position after = write(10);
-        assertTrue(survived(before), "by the epoch history");
+        assertFalse(survived(before), "the place of the loss is not recorded");
+
         takeOver(50);
 
         assertFalse(survived(before));
@@ -140,10 +141,29 @@ class ChangedSinceTest {
         activate(15, true);
         write(10);
 
-        put(((TableRow.Extent) new NewBeginning(0).of(exported)).row());
+        importRow(exported);
         takeOver(50);
 
         assertFalse(survived(lost));
+    }
+
+    @Test
+    void aMarkFromBeforeAnImportIsNotTrustedEvenIfTheExportKnowsNoLoss() {
+        TableRow exported = new TableRow.Extent(row());
+        Position lost = write(10);
+        activate(5, true);
+        write(10);
+
+        importRow(exported);
+        takeOver(1);
+
+        assertFalse(survived(lost));
+        assertTrue(survived(write(1)));
+    }
+
+    private void importRow(TableRow exported) {
+        epoch = 1_800_000_000;
+        put(((TableRow.Extent) new NewBeginning(epoch).of(exported)).row());
     }
 
     @Test

@@ -36,7 +36,9 @@ public record NewBeginning(long seconds) {
                     new TableRow.Job(job.with(job.state().inEpoch(later(job.state().epoch()))));
             // The old group may have recorded losses that these rows lack.
             case TableRow.Extent(ExtentRow extent) ->
-                    new TableRow.Extent(extent.withLosses(LossHistory.NONE));
+                    new TableRow.Extent(
+                            extent.withLosses(
+                                    LossHistory.unknownBefore(seconds, extent.lossyActivations())));
             default -> row;
         };
     }
