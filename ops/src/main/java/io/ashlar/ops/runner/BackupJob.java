@@ -12,14 +12,14 @@ import io.ashlar.metadata.model.BackupRow;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.SnapshotRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.SnapshotSource;
 import io.ashlar.ops.tables.TableExport;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,38 +71,54 @@ final class BackupJob {
     private void useStore() {
         ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
         try (Destination store = context.stores().open(cluster, job)) {
-            Set<VolumeId> current = savedInThisPeriod();
-            saveAll(store, job.volumes().stream().filter(id -> !current.contains(id)).toList());
+            List<VolumeId> current = saveAll(store, retryOrder(), job.state().failures() > 0);
             // Otherwise every retry would add a backup of these, and displace an older one.
             if (failures.isEmpty()) {
-                saveAll(store, job.volumes().stream().filter(current::contains).toList());
+                saveAll(store, current, false);
+            }
+            if (saved > 0) {
+                attempt("the mapping tables were not exported: ", () -> exportTables(store));
             }
             if (complete()) {
-                attempt("the mapping tables were not exported: ", () -> exportTables(store));
                 attempt("pruning failed: ", () -> prune(store));
             }
         }
     }
 
-    /** In a retry, the volumes that already have a backup of the current period in this store. */
-    private Set<VolumeId> savedInThisPeriod() {
-        if (job.state().failures() == 0) {
-            return Set.of();
+    /** Each retry begins with another volume, so that failing ones cannot block the others. */
+    private List<VolumeId> retryOrder() {
+        List<VolumeId> volumes = new ArrayList<>(job.volumes());
+        if (volumes.size() > MAX_CONSECUTIVE_FAILURES) {
+            Collections.rotate(volumes, -job.state().failures());
         }
-        return calls.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class).backups().stream()
-                .filter(last -> last.store().equals(job.task().store()))
-                .filter(last -> !job.recurrence().due(last.atMillis(), job.state().startedMillis()))
-                .map(BackupRow::volume)
-                .collect(Collectors.toSet());
+        return volumes;
     }
 
-    private void saveAll(Destination store, List<VolumeId> volumes) {
+    /** Returns the volumes that were skipped because they have a backup of the current period. */
+    private List<VolumeId> saveAll(Destination store, List<VolumeId> volumes, boolean skipCurrent) {
+        List<VolumeId> skipped = new ArrayList<>();
         int consecutive = 0;
         for (VolumeId volume : volumes) {
+            Runnable step =
+                    () -> {
+                        if (skipCurrent && isCurrent(store, volume)) {
+                            skipped.add(volume);
+                        } else {
+                            save(store, volume);
+                        }
+                    };
             if (consecutive < MAX_CONSECUTIVE_FAILURES) {
-                consecutive = attempt("", () -> save(store, volume)) ? 0 : consecutive + 1;
+                consecutive = attempt("", step) ? 0 : consecutive + 1;
             }
         }
+        return skipped;
+    }
+
+    private boolean isCurrent(Destination store, VolumeId volume) {
+        VolumeRow row =
+                calls.ask(new Query.ReadVolume(volume), Answer.Volume.class).view().volume();
+        return store.newestMillis(row).stream()
+                .anyMatch(last -> !job.recurrence().due(last, job.state().startedMillis()));
     }
 
     private void save(Destination store, VolumeId volume) {

@@ -3,7 +3,9 @@ package io.ashlar.ops.runner;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.SnapshotSource;
+import java.util.OptionalLong;
 import java.util.function.DoubleConsumer;
 
 /** A backup store as one run uses it. Every call may throw {@link StorageException}. */
@@ -20,6 +22,9 @@ interface Destination extends AutoCloseable {
      * @param progress hears the part that is done, from 0 to 1
      */
     String save(SnapshotSource source, DoubleConsumer progress);
+
+    /** The time of a volume's newest backup in this store, in ms since 1970. */
+    OptionalLong newestMillis(VolumeRow volume);
 
     /** Stores an export of the mapping tables. */
     void saveTables(byte[] export);

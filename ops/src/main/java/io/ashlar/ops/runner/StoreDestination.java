@@ -3,6 +3,7 @@ package io.ashlar.ops.runner;
 import io.ashlar.common.id.ClusterId;
 import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.Backup;
 import io.ashlar.ops.backup.BackupKey;
 import io.ashlar.ops.backup.Backups;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.DoubleConsumer;
 
 /** A directory or bucket, through {@link Backups}. */
@@ -41,6 +43,16 @@ final class StoreDestination implements Destination {
         Backup made = backups.create(cluster, source, name, progress);
         saved.add(made);
         return made.name();
+    }
+
+    @Override
+    public OptionalLong newestMillis(VolumeRow volume) {
+        return backups.list(Optional.of(volume.name())).stream()
+                .filter(backup ->
+                        backup.cluster().equals(cluster.toString())
+                                && backup.volumeId() == volume.id().value())
+                .mapToLong(Backup::atMillis)
+                .max();
     }
 
     @Override

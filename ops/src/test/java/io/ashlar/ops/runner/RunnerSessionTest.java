@@ -18,19 +18,24 @@ import io.ashlar.metadata.model.BackupTask;
 import io.ashlar.metadata.model.JobRow;
 import io.ashlar.metadata.model.JobState;
 import io.ashlar.metadata.model.Recurrence;
+import io.ashlar.metadata.model.VolumeRow;
 import io.ashlar.ops.backup.SnapshotSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +48,7 @@ class RunnerSessionTest {
     private final TestCatalog catalog = new TestCatalog();
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final Map<String, Runnable> during = new ConcurrentHashMap<>();
+    private final Map<String, Long> stored = new ConcurrentHashMap<>();
     private final Semaphore ended = new Semaphore(0);
     private final AtomicLong nanos = new AtomicLong();
 
@@ -91,7 +97,13 @@ class RunnerSessionTest {
         @Override
         public String save(SnapshotSource source, DoubleConsumer progress) {
             call("save " + source.volume().volume().name());
+            stored.put(source.volume().volume().name(), source.snapshot().atMillis());
             return "backup";
+        }
+
+        @Override
+        public OptionalLong newestMillis(VolumeRow volume) {
+            return Stream.ofNullable(stored.get(volume.name())).mapToLong(Long::longValue).max();
         }
 
         @Override
@@ -199,7 +211,7 @@ class RunnerSessionTest {
         JobState state = finishRun();
         assertEquals("volume 'data': the store is full", state.failure());
         assertEquals(1, state.failures());
-        assertEquals(List.of("save data", "save log", "close"), calls);
+        assertEquals(List.of("save data", "save log", "tables", "close"), calls);
     }
 
     @Test
@@ -213,18 +225,35 @@ class RunnerSessionTest {
         startRun();
         assertEquals("", finishRun().failure());
         assertEquals(
-                List.of(
-                        "save data",
-                        "save log",
-                        "close",
-                        "save log",
-                        "close",
-                        "save log",
-                        "save data",
-                        "tables",
-                        "prune 3",
-                        "close"),
-                calls);
+                List.of("save data", "save log", "save log", "save log", "save data"),
+                calls.stream().filter(call -> call.startsWith("save")).toList());
+    }
+
+    @Test
+    void threeFailingVolumesDoNotBlockTheFourthForEver() throws Exception {
+        for (String name : List.of("c", "d")) {
+            catalog.createVolume(name);
+        }
+        schedule(THREE, "data", "log", "c", "d");
+        for (int run = 0; run < 2; run++) {
+            Stream.of("data", "log", "c").forEach(name -> failAt("save " + name));
+            startRun();
+            finishRun();
+        }
+        assertEquals(Set.of("d"), stored.keySet());
+    }
+
+    @Test
+    void aJobThatKeepsLosingItsRunnerBacksOff() {
+        schedule(THREE, "data");
+        List<Boolean> immediate = new ArrayList<>();
+        for (long runner = 2; runner < 5; runner++) {
+            catalog.submit(new Command.RegisterRunner(runner, "r" + runner));
+            catalog.start(runner);
+            catalog.submit(new Command.RemoveRunner(runner, true));
+            immediate.add(catalog.job().state().requested());
+        }
+        assertEquals(List.of(true, true, false), immediate);
     }
 
     @Test

@@ -48,11 +48,14 @@ public final class TestCatalog implements MetadataClient {
         catalog.ask(
                 new Query.Heartbeat(
                         SERVER, 7, ServerReport.NONE.withAbilities(ServerReport.ABILITIES)));
-        for (String name : List.of("data", "log")) {
-            catalog.submit(
-                    new Command.CreateVolume(
-                            UUID.randomUUID(), name, 1 << 30, 0, new VolumePolicy(1, 1)));
-        }
+        createVolume("data");
+        createVolume("log");
+    }
+
+    void createVolume(String name) {
+        catalog.submit(
+                new Command.CreateVolume(
+                        UUID.randomUUID(), name, 1 << 30, 0, new VolumePolicy(1, 1)));
     }
 
     /** Lets time pass on the leader's clock. */

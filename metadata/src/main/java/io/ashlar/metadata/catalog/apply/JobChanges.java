@@ -23,6 +23,9 @@ import java.util.function.Consumer;
  * others atomically.
  */
 final class JobChanges {
+    /** A job that loses its runner more often in a row may be the cause, so it then backs off. */
+    private static final int IMMEDIATE_RETRIES = 2;
+
     private JobChanges() {}
 
     static ApplyResult set(Tables tables, Event.JobSet e) {
@@ -123,7 +126,13 @@ final class JobChanges {
                             .get(runner.job())
                             .ifPresent(job -> {
                                 release(tables, job);
-                                put(tables, job, job.state().fail(e.failure()).request());
+                                JobState failed = job.state().fail(e.failure());
+                                put(
+                                        tables,
+                                        job,
+                                        failed.failures() <= IMMEDIATE_RETRIES
+                                                ? failed.request()
+                                                : failed);
                             });
                     tables.runners().remove(runner.id());
                 });
