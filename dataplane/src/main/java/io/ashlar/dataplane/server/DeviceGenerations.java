@@ -94,7 +94,7 @@ final class DeviceGenerations {
             if (next.rolledBack()) {
                 return new Opened(file, next); // the next start detects it again
             }
-            // A full file system must not keep the device from serving (P8).
+            // A full file system must not keep the device from serving (protocol.md, P8).
             LOG.warn(
                     "device {} keeps its generation, because its file cannot be written: {}",
                     directory,

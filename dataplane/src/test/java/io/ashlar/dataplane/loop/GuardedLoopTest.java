@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A loop lends its thread, and goes on without it. */
+/** Checks that a loop lends its thread, and keeps running while that thread is blocked. */
 @Timeout(60)
 @ParameterizedClass
 @EnumSource(Transport.class)
@@ -26,7 +26,7 @@ final class GuardedLoopTest {
     private final GuardedLoop loop;
     private final CompletableFuture<Boolean> disk = new CompletableFuture<>();
 
-    /** Of the loop, and so not volatile. */
+    /** Confined to the loop, and deliberately not volatile. */
     private long counted;
 
     GuardedLoopTest(Transport transport) {

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /**
- * Thousands of clients that lie, garble, stop in the middle and vanish. After them the server still
- * serves, holds nothing of theirs, and has met no failure that it did not expect. Another seed is
- * tried with {@code -Dnbd.abuse.seed=}.
+ * Runs thousands of clients that send invalid or truncated input and disconnect abruptly.
+ * Afterwards the server must still serve, hold none of their resources, and have had no unexpected
+ * failure. Set another seed with {@code -Dnbd.abuse.seed=}.
  */
 class AbuseTest {
 

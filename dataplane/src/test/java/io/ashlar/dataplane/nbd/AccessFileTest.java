@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Access rules are read again while clients are connected. */
+/** Reloads the access rules while clients are connected. */
 class AccessFileTest {
 
     @TempDir Path scratch;

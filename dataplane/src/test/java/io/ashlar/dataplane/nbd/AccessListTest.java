@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what, by the lines of a file. */
+/** Checks the parsing and matching of access rules. */
 class AccessListTest {
 
     private static final AccessList RULES =

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How the connections of several loops share the bytes of a server. */
+/** Checks how the connections of several loops share a server's byte budget. */
 class ByteBudgetTest {
 
     private final Counter held = new Counter();

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What waits for its volume's share, over real sockets. */
+/** Checks requests that wait for their volume's fair share, over real sockets. */
 final class DeferredRequestsTest {
 
-    /** More than the kernel holds for a socket that nobody reads. */
+    /** More than the kernel buffers for a socket that is not read. */
     private static final int WRITES = 200;
 
     private static final int BYTES = 64 << 10;

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Clients that went elsewhere while the server could not notice, and those that only seem so. */
+/**
+ * Checks clients that left while the server could not notice, and clients that only appear to have
+ * left.
+ */
 @Timeout(60)
 class DepartedClientsTest {
 
@@ -203,7 +206,9 @@ class DepartedClientsTest {
                 Duration.ofSeconds(9));
     }
 
-    /** So leaves libnbd: it sends all that it has, a disconnect and the end, and then reads. */
+    /**
+     * This is how libnbd disconnects: it sends all requests and DISC, half-closes, and then reads.
+     */
     @Test
     void anOrderlyDisconnectCompletesParkedRequests() throws Exception {
         try (TestServer server = TestServer.limited(scratch, one())) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that say all they have to say, close their side, and then read the answers. */
+/** Checks clients that send all their options, half-close, and then read the replies. */
 @Timeout(60)
 class HalfClosedHandshakeTest {
 

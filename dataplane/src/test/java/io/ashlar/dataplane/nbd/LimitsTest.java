@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What happens at each bound. */
+/** Checks the server's behaviour at each of its limits. */
 class LimitsTest {
 
     private static final int MIB = 1 << 20;
@@ -281,7 +281,9 @@ class LimitsTest {
         }
     }
 
-    /** So asks qemu before it attaches: the answer may take as long as a new leader's election. */
+    /**
+     * qemu sends this query before attaching, and the answer may take as long as a leader election.
+     */
     @ParameterizedTest
     @ValueSource(
             ints = {
@@ -357,7 +359,7 @@ class LimitsTest {
         }
     }
 
-    /** So does who lists volumes: a few questions about each. */
+    /** A client that lists volumes sends a few queries about each. */
     @Test
     void answersHundredsOfOptionsOnOneConnection() throws Exception {
         try (TestServer server = TestServer.open(scratch)) {

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /**
- * A volume in memory that checks what {@link AttachedVolume} asks of its callers, and whose replies
- * and failures a test may steer.
+ * An in-memory volume that checks the calling contract of {@link AttachedVolume}. Tests can control
+ * its replies and failures.
  */
 final class MemoryVolume implements AttachedVolume {
 

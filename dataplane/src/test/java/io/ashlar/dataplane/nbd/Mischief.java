@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Conversations that begin well and then go wrong, drawn from a seed. */
+/** Generates client conversations from a seed. They start correctly and then go wrong. */
 final class Mischief {
 
     private static final List<Dialect> DIALECTS = List.of(Dialect.values());

@@ -22,7 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starting, and closing with requests under way. */
+/** Checks start-up, and shutdown with requests in flight. */
 class NbdServerTest {
 
     @TempDir Path scratch;

@@ -19,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A client that says exactly what a test wants it to say, right or wrong. */
+/** An NBD client that sends exactly the bytes that a test chooses, valid or not. */
 final class RawClient implements AutoCloseable {
 
     /** A simple reply, or one chunk; simple replies have type -1 and the error as payload. */

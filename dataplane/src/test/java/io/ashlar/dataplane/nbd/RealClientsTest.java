@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What people attach with: libnbd's and qemu's tools, and fio. */
+/** Runs real NBD clients against the server: libnbd's and qemu's tools, and fio. */
 class RealClientsTest {
 
     private static final int SIZE = 48 << 20;

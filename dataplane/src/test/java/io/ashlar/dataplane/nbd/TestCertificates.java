@@ -73,7 +73,7 @@ public record TestCertificates(PrivateKey key, X509Certificate certificate) {
         return new TestCertificates((PrivateKey) key, (X509Certificate) keys.getCertificate("it"));
     }
 
-    /** Writes what a client needs who presents this certificate to a server with that one. */
+    /** Writes the files for a client that presents this certificate and trusts the server's. */
     Path clientFolder(Path folder, X509Certificate server)
             throws IOException, GeneralSecurityException {
         Files.createDirectories(folder);
@@ -83,7 +83,7 @@ public record TestCertificates(PrivateKey key, X509Certificate certificate) {
         return folder;
     }
 
-    /** Writes what a daemon needs who has this certificate, and believes it. */
+    /** Writes the files for a daemon that presents and trusts this certificate. */
     public TlsFiles daemonFolder(Path folder) throws IOException, GeneralSecurityException {
         Files.createDirectories(folder);
         pem(folder.resolve("cert.pem"), "CERTIFICATE", certificate.getEncoded());

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS with client certificates that decide about volumes. */
+/** Checks TLS, and access control by client certificate. */
 class TlsTest {
 
     @TempDir static Path scratch;
@@ -32,7 +32,7 @@ class TlsTest {
     private static Path alice;
     private static Path folder;
 
-    /** Alice has hers; who proves nothing has the public volume, read-only. */
+    /** Alice may use her volume; anonymous clients may read the public one. */
     private static final AccessRules RULES =
             (client, volume) -> {
                 boolean isAlice =
@@ -97,7 +97,7 @@ class TlsTest {
         }
     }
 
-    /** More than may be under way, then a disconnect, then the end, in TLS and below it. */
+    /** Sends more requests than the window allows, then DISC, then closes TLS and TCP. */
     @Test
     void answersAllThatAClientSentBeforeItLeft() throws Exception {
         String script =

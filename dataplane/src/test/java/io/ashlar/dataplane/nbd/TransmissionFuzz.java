@@ -23,10 +23,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Requests, from the bytes to the replies, over a volume in memory of 1 MiB. The first byte of an
- * input chooses dialect and access, the second how the volume behaves and the size of the pieces;
- * the rest is what the client says. Every request that is complete gets exactly one reply, and in
- * the end nothing is held.
+ * A fuzz target for the transmission phase, over an in-memory volume of 1 MiB. An input's first
+ * byte selects the reply format and access, and the second the volume's behaviour and the size of
+ * the pieces. The rest is the client's input. Every complete request must get exactly one reply,
+ * and no buffer may be held at the end.
  */
 public final class TransmissionFuzz implements FuzzTarget {
 
@@ -220,7 +220,7 @@ public final class TransmissionFuzz implements FuzzTarget {
         }
     }
 
-    /** What a client that is told the truth makes of both sides of a connection. */
+    /** Parses both directions of a connection, to compare requests with replies. */
     private static final class Expected {
 
         private final RequestReader reader;

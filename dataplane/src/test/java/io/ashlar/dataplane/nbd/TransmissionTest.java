@@ -309,7 +309,7 @@ class TransmissionTest {
         Await.until(() -> volume.steering().attachments.get() == 0);
     }
 
-    /** It may be asking elsewhere by now for what it has not been answered. */
+    /** The client may already be resending its unanswered requests to another server. */
     @Test
     void aClientThatClosesWithoutDiscHasLeft() throws Exception {
         BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();

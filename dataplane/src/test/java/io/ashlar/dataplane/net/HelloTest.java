@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who is let in, and what strangers and noise can do: nothing. */
+/** Checks which hellos a listener accepts, and that invalid ones have no effect. */
 @Timeout(60)
 class HelloTest {
 

@@ -24,7 +24,7 @@ final class LinkPaceTest {
         }
     }
 
-    /** From now until a peer that says nothing is given up. */
+    /** Returns the time until a silent server times out. */
     private long timeToDetect() {
         long since = now;
         do {

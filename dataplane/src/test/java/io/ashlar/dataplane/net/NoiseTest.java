@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Peers gone wrong end their own connections; the listener and its good links live on. */
+/** Checks that invalid input closes only its own connection, not the listener or other links. */
 @Timeout(60)
 class NoiseTest {
 

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the network is given at the end of a turn. */
+/** Checks what a link writes to its socket at the end of a loop iteration. */
 final class OutboxTest {
     private final List<Integer> flushes = new ArrayList<>();
     private final List<ChannelPromise> untaken = new ArrayList<>();

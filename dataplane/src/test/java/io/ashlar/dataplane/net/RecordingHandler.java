@@ -6,7 +6,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** Keeps what happens on links for a test to await. */
+/** Records link events, so that a test can wait for them. */
 final class RecordingHandler<S, R> implements LinkHandler<S, R> {
 
     /** What happened. */

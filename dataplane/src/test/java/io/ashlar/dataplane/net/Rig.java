@@ -117,7 +117,7 @@ public final class Rig implements AutoCloseable {
         return new ReflectiveChannelFactory<>(Transport.best().connecting()).newChannel();
     }
 
-    /** A connection on which the test itself says what it likes. */
+    /** A raw connection on which the test can send any bytes. */
     public Socket raw(HostPort address) throws IOException {
         Socket socket = new Socket(address.host(), address.port());
         socket.setSoTimeout(20_000);

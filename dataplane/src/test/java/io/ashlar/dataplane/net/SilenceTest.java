@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Links whose peer's kernel still answers and whose peer does not. */
+/** Checks links to a process that is unresponsive while its kernel still acknowledges data. */
 @Timeout(60)
 class SilenceTest {
 

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any server serves any volume, with real metadata peers, servers, devices and sockets. */
+/**
+ * Checks that every server can serve every volume, with a real metadata peer, devices and sockets.
+ */
 @Timeout(120)
 class AnyServerTest {
 
@@ -100,7 +102,7 @@ class AnyServerTest {
         }
     }
 
-    /** Each has its own blocks, next to those of the others. */
+    /** Each client writes its own blocks, adjacent to those of the others. */
     private static Callable<Integer> worker(String server, int number) {
         return () -> {
             int good = 0;
@@ -157,7 +159,7 @@ class AnyServerTest {
                 && devices.stream().allMatch(d -> d.usedBytes() >= bytes && d.freeBytes() > 0);
     }
 
-    /** P9: at its holder, and through another server. */
+    /** Checks P9 at the lease holder, and through another server. */
     @Test
     void attachesWithItsContextWhileTheMetadataGroupIsSilent() throws Exception {
         cluster.createVolume("known", SIZE);

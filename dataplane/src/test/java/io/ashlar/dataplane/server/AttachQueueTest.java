@@ -57,7 +57,7 @@ class AttachQueueTest implements Reply<String> {
         assertEquals(Set.of("stuck", "next"), Set.of(first, begun.take().getKey()));
     }
 
-    /** One turn each would take longer than this test may. */
+    /** Waiting one turn for each would exceed the test's timeout. */
     @Test
     void thousandsOfStuckAttachmentsDoNotBlockTheQueue() throws InterruptedException {
         String[] clients =

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A clone begins as its snapshot, changes alone, and outlives what it came from. */
+/**
+ * Checks that a clone starts with its parent snapshot's data, changes independently, and outlives
+ * its parent.
+ */
 @Timeout(120)
 final class ClonesTest {
 
@@ -52,7 +55,7 @@ final class ClonesTest {
                 () -> view(cluster, volume).snapshots().stream().allMatch(SnapshotRow::taken));
     }
 
-    /** A clone and its origin belong to different ones. */
+    /** A clone and its parent belong to different shards. */
     private static ServerConfig withShards(ServerConfig usual) {
         return new ServerConfig(
                 usual.server(),
@@ -97,7 +100,7 @@ final class ClonesTest {
                 assertArrayEquals(expected, client.read(0, SIZE));
                 byte[] change = new byte[9000];
                 Arrays.fill(change, (byte) 9);
-                client.write(700, change); // neither end is that of a block
+                client.write(700, change); // both ends are unaligned
                 System.arraycopy(change, 0, expected, 700, change.length);
                 client.trim(1 << 20, 1 << 20);
                 Arrays.fill(expected, 1 << 20, 2 << 20, (byte) 0);

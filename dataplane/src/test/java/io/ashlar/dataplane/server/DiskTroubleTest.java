@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Disks that rot and disks that fail, under a cluster that goes on. */
+/** Checks that a cluster keeps serving when disks corrupt data or fail. */
 @Timeout(120)
 class DiskTroubleTest {
 
@@ -46,7 +46,7 @@ class DiskTroubleTest {
         return bytes;
     }
 
-    /** Turns over a bit of a block that lies in the log of a server's device. */
+    /** Flips one bit of a block in the log of a server's device. */
     private static void rot(String server, byte[] content, int block) throws IOException {
         Path log = cluster.device(server).resolve("log");
         byte[] bytes = Files.readAllBytes(log);
@@ -61,7 +61,7 @@ class DiskTroubleTest {
         }
     }
 
-    /** P10: nobody reads the blocks, and nobody even has the volume attached. */
+    /** P10: scrubbing finds the blocks although no client has the volume attached. */
     @Test
     void theScrubFindsRottenBlocksAndHasThemRepaired() throws Exception {
         cluster.createVolume("rotten", SIZE);
@@ -99,7 +99,7 @@ class DiskTroubleTest {
         }
     }
 
-    /** Every server's scrub has ended so many rounds more than when this was made. */
+    /** A condition that holds once every server has completed this many more scrub rounds. */
     private static final class RoundsMore implements Await.Condition<RuntimeException> {
 
         private final long[] wanted;
@@ -152,7 +152,7 @@ class DiskTroubleTest {
         try (NbdClient client = cluster.connect("server-2", "lives")) {
             assertArrayEquals(content, client.read(0, SIZE));
         }
-        // The server comes back with its device well again, and is caught up.
+        // The server restarts with a healthy device, and is resynced.
         cluster.stop("server-3");
         cluster.start("server-3");
         Await.until("three in sync", 30, () -> cluster.inSync("lives") == 3);
@@ -162,7 +162,7 @@ class DiskTroubleTest {
                 () -> cluster.deviceRow("server-3").state() == DeviceState.ONLINE);
     }
 
-    /** Its server goes on without it, and takes it in as soon as it is there. */
+    /** The server runs without the device, and admits it as soon as it appears. */
     @Test
     void aDeviceWhoseDiskIsMountedLateJoinsTheOthers() throws Exception {
         cluster.createVolume("late", SIZE);

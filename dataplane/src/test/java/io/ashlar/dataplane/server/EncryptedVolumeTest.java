@@ -92,7 +92,7 @@ class EncryptedVolumeTest {
     private static void create(TestCluster cluster, String name, MasterKeys master) {
         Command command = creation(name, master);
         Answer answer = cluster.client().submit(command);
-        while (answer instanceof Answer.Rejected) { // a server has not said yet what it can do
+        while (answer instanceof Answer.Rejected) { // a server has not reported its features yet
             LockSupport.parkNanos(50_000_000);
             answer = cluster.client().submit(command);
         }

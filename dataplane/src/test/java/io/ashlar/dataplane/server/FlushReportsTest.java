@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reports of flushes stay few, and none is lost to a failing metadata group. */
+/** Checks that flush reports are rate-limited, and are not lost when the metadata group fails. */
 final class FlushReportsTest implements MetadataClient {
     private final List<List<ExtentFlush>> sent = new ArrayList<>();
     private long now;

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real file system hangs under a coordinator whose one event loop has been writing to it. */
+/** Freezes a real file system under a coordinator whose only event loop has been writing to it. */
 @Timeout(180)
 final class FrozenDiskTest {
     private static final String AT = "server-1";
     private static final int VOLUME_BYTES = 8 << 20;
     private static final int WRITES = 2048;
 
-    /** The longer writes are a stream, which is queued past the page cache. */
+    /** The longer writes are sequential, and use direct I/O. */
     @ParameterizedTest
     @ValueSource(ints = {Blocks.SIZE, 128 << 10})
     void onlyItsMirrorLeavesAndComesBack(int bytes, @TempDir Path directory) throws Exception {

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** P8 over real devices: one volume fills them all, and another goes on without space. */
+/**
+ * Checks P8 on real devices: one volume fills them all, and another continues without free space.
+ */
 @Timeout(120)
 class FullDevicesTest {
 
@@ -116,7 +118,7 @@ class FullDevicesTest {
             filled = fill(ballast, filled);
             cluster.stop("server-1");
             Await.until("another has it", 30, () -> cluster.epoch("small") > epoch);
-            fill(other, used); // what only the device that is gone had no room for
+            fill(other, used); // data that only the removed device had no space for
             other.flush();
             assertArrayEquals(new byte[MIB], other.read(SMALL / 4, MIB));
             other.trim(SMALL / 4, 2 * MIB);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A volume grows under its clients, with real metadata peers, servers, devices and sockets. */
+/** Grows a volume while clients are attached, with a real metadata peer, servers and sockets. */
 @Timeout(120)
 class GrowingVolumeTest {
 
@@ -70,7 +70,10 @@ class GrowingVolumeTest {
         before.flush();
     }
 
-    /** At the holder and elsewhere, without an error: a client that comes back sees more. */
+    /**
+     * Clients at the lease holder and elsewhere see no error, and learn the new size on
+     * reconnecting.
+     */
     @Test
     void clientsAreDisconnectedWhenTheyMustReconnect() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {

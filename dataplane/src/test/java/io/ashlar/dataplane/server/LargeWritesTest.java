@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which page caches a large write passes, with real servers and devices. */
+/** Checks on which servers a large write passes through the page cache, with real devices. */
 @Timeout(120)
 class LargeWritesTest {
     private static final int MIB = 1 << 20;

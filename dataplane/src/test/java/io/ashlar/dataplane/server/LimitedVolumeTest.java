@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients at the coordinator and elsewhere share the limit of their volume. */
+/** Checks that clients at the coordinator and at other servers share their volume's rate limit. */
 @Timeout(120)
 class LimitedVolumeTest {
 

@@ -29,7 +29,7 @@ class MetadataControlTest {
 
     private static final Holder SELF = new Holder(new ServerId("server-1"), 7);
 
-    /** A group whose client is closed while it is asked. */
+    /** A metadata client that is closed during a request. */
     private static final class Closing implements MetadataClient {
 
         private final CountDownLatch asked = new CountDownLatch(1);

@@ -8,8 +8,8 @@ import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 
 /**
- * Cuts clients off from the metadata group: while it is silent no call ends, and when it speaks
- * again those calls fail. Thread-safe.
+ * Partitions clients from the metadata group. Calls block during the outage, and fail when it ends.
+ * Thread-safe.
  */
 final class MetadataSilence {
 

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A walk over a device's mirrors loads the metadata leader, so none is repeated without a cause.
+ * Checks that the rollback check is repeated only for a reason, because it loads the metadata
+ * leader.
  */
 final class MirrorRollbackCheckTest {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A device's disk is not mounted. That it was mounted is what the server's directory says; here it
- * is made to say so.
+ * Checks a server whose device's disk is not mounted. The tests simulate an earlier mount by
+ * editing the record in the server's directory.
  */
 class MissingDeviceTest {
 
@@ -91,7 +91,7 @@ class MissingDeviceTest {
         }
     }
 
-    /** Its disk is mounted, and not well yet: a file is missing for a while. */
+    /** The disk is mounted, but a file is missing for a while. */
     @Test
     void isTriedAgainUntilItOpens() throws IOException {
         unmount();
@@ -107,7 +107,7 @@ class MissingDeviceTest {
         }
     }
 
-    /** There the directory is a mount point with and without the disk. */
+    /** In a container, the directory is a mount point with and without the disk. */
     @Test
     void isMissedInAContainerToo() throws IOException {
         Path file = directory.resolve("devices.properties");
@@ -140,7 +140,7 @@ class MissingDeviceTest {
         assertEquals("", known.getProperty("apart:/dev/shm"));
     }
 
-    /** A disk of another server: what it holds would be given up here. */
+    /** A disk of another server must be refused, or its mirrors would be dropped. */
     @Test
     void isLeftAloneIfTheClusterHasItOnAnotherServer() throws IOException {
         unmount();
@@ -171,7 +171,7 @@ class MissingDeviceTest {
         }
     }
 
-    /** Its disk hangs: here what is opened first is a pipe to which nobody writes. */
+    /** Simulates a hung disk: the first file that is opened is a pipe without a writer. */
     @Test
     void thatDoesNotOpenKeepsNoOtherAway() throws Exception {
         Path hanging = Files.createDirectory(directory.resolve("hanging"));
@@ -193,7 +193,7 @@ class MissingDeviceTest {
             assertEquals(1, opened.offered().size());
             assertEquals(good.toString(), opened.offered().getFirst().path());
         } finally {
-            // With both ends here nobody who opens it waits, and its thread ends.
+            // Opening both ends of the pipe unblocks the thread that is opening the device.
             try (FileChannel _ =
                     FileChannel.open(
                             hanging.resolve("lock"),

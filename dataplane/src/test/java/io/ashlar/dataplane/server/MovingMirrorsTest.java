@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mirrors move while a client writes, with real metadata peers, servers, devices and sockets. */
+/** Moves mirrors while a client writes, with a real metadata peer, servers and sockets. */
 @Timeout(120)
 @Tag("long")
 class MovingMirrorsTest {

@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A client at depth one, as small as the protocol allows: simple replies, no negotiation. */
+/** A minimal NBD client: queue depth 1, simple replies, no negotiation. */
 final class NbdClient implements AutoCloseable {
 
     private static final long OPTION_MAGIC = 0x49484156454F5054L;

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * P6: the last mirror in sync is lost, and an operator lets the volume go on with an older one,
- * with real metadata peers, servers, devices and sockets.
+ * Checks P6 with real servers: the last in-sync mirror is lost, and an operator promotes a stale
+ * one.
  */
 @Timeout(180)
 @Tag("long")
@@ -89,7 +89,7 @@ class OverriddenVolumeTest {
         return bytes;
     }
 
-    /** A client is sent away now and then while nobody can serve it. */
+    /** Clients may be refused while no server can serve the volume. */
     private static NbdClient connectAtLast(TestCluster cluster) throws IOException {
         long began = System.nanoTime();
         while (true) {

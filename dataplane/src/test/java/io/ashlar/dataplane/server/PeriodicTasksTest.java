@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 final class PeriodicTasksTest {
 
-    /** A heartbeat that ends with its first surprise ends the server for the cluster. */
+    /** If an exception ended the heartbeat task, the cluster would consider the server dead. */
     @Test
     void retriesAFailedTask() throws InterruptedException {
         CountDownLatch times = new CountDownLatch(3);
@@ -63,7 +63,7 @@ final class PeriodicTasksTest {
         }
     }
 
-    /** Beside one that is needed, and done a hundred times meanwhile. */
+    /** A second task runs a hundred times meanwhile. */
     @Test
     void anIdleTaskResumesWhenTriggered() throws InterruptedException {
         Semaphore done = new Semaphore(0);
@@ -83,7 +83,7 @@ final class PeriodicTasksTest {
         }
     }
 
-    /** Each chore meets the silence again and again; an operator reads of it once. */
+    /** Every task fails repeatedly during an outage, but the log shows it once. */
     @Test
     void logsAnOutageAndItsEndOnceEach() throws InterruptedException {
         Logger logger = (Logger) LoggerFactory.getLogger(PeriodicTasks.class);
@@ -105,7 +105,7 @@ final class PeriodicTasksTest {
                             if (times.incrementAndGet() < 5) {
                                 throw new StorageException(ErrorCode.UNAVAILABLE, "no majority");
                             }
-                            if (times.get() == 7) { // the lines of the one before are written
+                            if (times.get() == 7) { // the previous run's lines are logged
                                 done.countDown();
                             }
                         });

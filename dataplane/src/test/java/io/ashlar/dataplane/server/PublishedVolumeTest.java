@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may use a volume changes under its clients, with real servers and sockets (H31). */
+/**
+ * Changes a volume's publications while clients are attached, with real servers and sockets (H31).
+ */
 @Timeout(120)
 class PublishedVolumeTest {
 
@@ -29,7 +31,7 @@ class PublishedVolumeTest {
         return bytes;
     }
 
-    /** Publishes the volume to a node; what its clients ask for. */
+    /** Publishes the volume to a node, and returns the export name for its clients. */
     private static String publish(TestCluster cluster, String node) {
         Answer answer = cluster.client().submit(new Command.PublishVolume("v", node, false, false));
         VolumeView view = assertInstanceOf(Answer.Volume.class, answer, answer::toString).view();

@@ -112,7 +112,7 @@ class ReachabilityCheckTest {
         assertEquals(2, ended);
     }
 
-    /** A link that nobody uses. */
+    /** A link stub that is never used. */
     private static final class NoLink implements PeerLink<ToPeer> {
         private static UnsupportedOperationException unused() {
             return new UnsupportedOperationException("only its coming up counts");

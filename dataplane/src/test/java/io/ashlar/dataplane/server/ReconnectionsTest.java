@@ -17,7 +17,10 @@ class ReconnectionsTest {
         return new Answer.Reconnect(new VolumeId(volume), number, List.of());
     }
 
-    /** The group tells of it until who asked has heard; a new leader tells of it again. */
+    /**
+     * The group repeats a request until the requester has seen it done, and a new leader repeats it
+     * too.
+     */
     @Test
     void eachRequestIsHandledOnce() {
         reconnections.heard(List.of(request(3, 77)));

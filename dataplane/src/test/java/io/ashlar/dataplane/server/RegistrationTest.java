@@ -24,7 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A server that runs while its metadata group is replaced. */
+/** Checks a running server whose metadata group is replaced. */
 class RegistrationTest {
 
     private static final ClusterId OURS = new ClusterId(new UUID(1, 1));
@@ -129,7 +129,7 @@ class RegistrationTest {
                                         ServerReport.NONE, _ -> {}, _ -> {}, () -> {}));
         assertEquals(ErrorCode.WRONG_CLUSTER, e.code());
         assertEquals(0, group.servers());
-        // So it is not told that nothing is placed on it, and drops nothing.
+        // The server therefore never receives an empty mirror list, and drops nothing.
         assertEquals(
                 ErrorCode.NOT_FOUND,
                 ((Answer.Rejected) group.ask(new Query.ListMirrors(server))).code());

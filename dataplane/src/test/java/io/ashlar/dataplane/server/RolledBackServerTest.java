@@ -46,7 +46,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Operators restore images of machines and devices, and clone machines. */
+/**
+ * Checks rollback detection when machines or devices are restored from images, or machines are
+ * cloned.
+ */
 @Timeout(180)
 final class RolledBackServerTest {
     private static final String VOLUME = "v";

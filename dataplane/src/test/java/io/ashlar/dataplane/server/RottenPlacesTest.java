@@ -47,9 +47,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One bit turned over on a server's device, at each kind of place, each under a volume of its own:
- * clients read what they wrote, and in the end the server's mirror holds it too. {@code
- * DamagedPlacesTest} shows what the device itself says.
+ * Flips one bit in each kind of on-disk structure of a server's device, each under its own volume.
+ * Clients must read what they wrote, and the server's mirror must end up correct. {@code
+ * DamagedPlacesTest} checks the same at the device level.
  */
 @Timeout(120)
 @Tag("long")
@@ -69,7 +69,7 @@ class RottenPlacesTest {
     private static final int RUN = 5 << Blocks.SHIFT;
     private static final int LATER = 20;
 
-    /** Found by reading alone, and mended in place: {@code PAYLOAD} and {@code OLD_PAYLOAD}. */
+    /** Found only by reading, and repaired in place: {@code PAYLOAD} and {@code OLD_PAYLOAD}. */
     private static final int ROTTEN_PAYLOADS = 2;
 
     @TempDir private static Path directory;
@@ -184,7 +184,7 @@ class RottenPlacesTest {
         return expected;
     }
 
-    /** All of the first page, also what nobody wrote: that is where a page of a map is damaged. */
+    /** Reads the whole first page, including unwritten blocks, because its map page is damaged. */
     private static int length(int page) {
         return page == 0 ? PAGE : RUN;
     }
@@ -280,7 +280,7 @@ class RottenPlacesTest {
                 .orElseThrow();
     }
 
-    /** Of a device that cannot be opened, the mirrors are made anew on another. */
+    /** The mirrors of a device that cannot be opened are rebuilt on another. */
     @ParameterizedTest
     @EnumSource(
             value = Damage.class,

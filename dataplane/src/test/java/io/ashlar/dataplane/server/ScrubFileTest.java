@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The line that says how far a scrub has come, as it was first written and for ever. */
+/** Checks the format of the scrub position file, which must stay readable. */
 class ScrubFileTest {
 
     private static final String GOLDEN =
@@ -37,7 +37,7 @@ class ScrubFileTest {
         assertEquals(FIRST_ROUND, new ScrubFile(device).read(NOW));
     }
 
-    /** It is a hint: a wrong one costs a part of a round, and never keeps the next one away. */
+    /** The position is a hint: a wrong one costs part of a round, and never postpones the next. */
     @Test
     void aFlippedBitNeverStopsTheScrub() throws IOException {
         ScrubFile file = new ScrubFile(device);

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server shows of its volumes, while another server dies and comes back. */
+/** Checks a server's volume metrics while another server dies and returns. */
 @Timeout(120)
 class ServerMetricsTest {
 
     private static final String AT = "server-2";
 
-    /** As JMX has it; empty text while there is no such thing. */
+    /** Reads a JMX attribute, or returns an empty string if it does not exist. */
     private static Object shown(String type, String name, String attribute) {
         try {
             ObjectName object =
@@ -84,7 +84,7 @@ class ServerMetricsTest {
                 await("device", device, "liveBytes", live -> (long) live >= 3 * 4096);
                 assertTrue((long) shown("device", device, "freeBytes") > 1 << 20);
             }
-            await("volume", "db", "mirrorsMissing", ""::equals); // nobody needs it any more
+            await("volume", "db", "mirrorsMissing", ""::equals); // no volume needs it any more
         }
     }
 

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the metadata group plans, servers take, whether they serve the volume already or not. */
+/**
+ * Checks that servers take the snapshots that the metadata group plans, whether or not they already
+ * serve the volume.
+ */
 @Timeout(120)
 final class SnapshotsOfVolumesTest {
 

@@ -71,7 +71,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Tries again what the group cannot do yet, as whoever uses it is told to. */
+    /** A client that retries commands refused as {@code UNAVAILABLE}, as real callers must. */
     private record Patient(MetadataClient group) implements MetadataClient {
 
         @Override
@@ -152,7 +152,7 @@ final class TestCluster implements AutoCloseable {
         start(name, silence::around);
     }
 
-    /** The server talks to the group through what {@code around} makes of its client. */
+    /** Starts a server whose metadata client is wrapped by {@code around}. */
     void start(String name, UnaryOperator<MetadataClient> around) {
         MetadataClient own = around.apply(RaftMetadataClient.connect(metadata));
         StorageServer server =
@@ -207,12 +207,12 @@ final class TestCluster implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** No server's question or command reaches the metadata group until {@link #endSilence}. */
+    /** Blocks all servers' requests to the metadata group until {@link #endSilence}. */
     void silenceMetadata() {
         silence.set(true);
     }
 
-    /** Returns when the group counts on all servers again. */
+    /** Ends the outage, and waits until the group considers all servers alive. */
     void endSilence() {
         silence.set(false);
         while (!(client.ask(new Query.ListServers()) instanceof Answer.Servers found
@@ -221,7 +221,7 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** What a server shows; one of them can be exported. */
+    /** Returns a server's metrics. Only one server's metrics can be exported at a time. */
     Metrics metrics(String server) {
         return Objects.requireNonNull(metrics.get(server), server);
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which TLS a server speaks with whom. */
+/** Checks the TLS versions and certificates that a server accepts from servers and clients. */
 class TlsContextsTest {
 
     @TempDir static Path scratch;

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What clients see of the tables. */
+/** Checks which volumes NBD clients can list and find. */
 final class VolumeCatalogTest implements MetadataClient {
 
     private static final Publications PUBLISHED = Publications.NONE.with("node", false, false);
@@ -41,7 +41,7 @@ final class VolumeCatalogTest implements MetadataClient {
                 publications);
     }
 
-    /** One that asks for each listed volume, as qemu does, gives up at the first refusal. */
+    /** A client that queries each listed volume, as qemu does, stops at the first refusal. */
     @Test
     void listsWhatOpensByItsName() throws Exception {
         CompletableFuture<List<String>> names = new CompletableFuture<>();

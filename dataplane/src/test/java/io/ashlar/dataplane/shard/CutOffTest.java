@@ -59,7 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server that reaches the metadata group, and none of a volume's mirrors. */
+/** Checks a server that reaches the metadata group, but none of a volume's mirrors. */
 @Timeout(60)
 final class CutOffTest implements ControlPlane {
 
@@ -179,7 +179,7 @@ final class CutOffTest implements ControlPlane {
         followPlansUntilReleased(ServerState.ALIVE, 1);
         assertEquals(1, epoch);
         assertEquals(List.of(ErrorCode.HELD), outcome.failures);
-        followPlansUntilReleased(ServerState.ALIVE, 2); // nobody wanted it
+        followPlansUntilReleased(ServerState.ALIVE, 2); // no client requested it
         assertEquals(2, epoch);
     }
 
@@ -218,7 +218,7 @@ final class CutOffTest implements ControlPlane {
         Await.until(() -> shard.loop().submit(() -> released).syncUninterruptibly().getNow() == 1);
     }
 
-    /** Nobody else could serve it either, and the mirror's server may come back any moment. */
+    /** No other server could serve it either, and the mirror's server may return at any time. */
     @Test
     void keepsAVolumeWhoseServersAreAllGone() {
         Outcome outcome = new Outcome();
@@ -231,7 +231,7 @@ final class CutOffTest implements ControlPlane {
         assertEquals(List.of(), outcome.failures);
     }
 
-    /** What the released version at the other end of a link is sent. */
+    /** Records the messages sent to a server that runs the released version. */
     private record EarlierVersion(EventLoop loop, List<ToPeer> sent) implements PeerLink<ToPeer> {
 
         @Override

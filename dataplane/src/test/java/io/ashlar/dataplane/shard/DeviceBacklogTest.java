@@ -12,7 +12,7 @@ import io.ashlar.dataplane.journal.Position;
 import io.ashlar.dataplane.store.StoreRequest;
 import org.junit.jupiter.api.Test;
 
-/** A disk that hangs does not keep all that is written to this server in memory. */
+/** Checks that a hung disk cannot make a server buffer an unbounded amount of writes. */
 class DeviceBacklogTest {
 
     @Test

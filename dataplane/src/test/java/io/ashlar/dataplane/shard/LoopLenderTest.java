@@ -15,7 +15,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** When a loop has the time to wait for a sync. */
+/** Checks when a loop lends its thread, and when it may wait for a sync. */
 final class LoopLenderTest {
     private static final BlockRange BLOCK = new BlockRange(0, 1);
 

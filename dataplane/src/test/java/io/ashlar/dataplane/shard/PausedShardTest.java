@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A shard whose loop stands still for a while. */
+/** Checks a shard whose event loop stalls. */
 @Timeout(60)
 final class PausedShardTest implements ControlPlane {
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Probes exist only beside links that are late. */
+/** Checks that probes are open only while a link is late. */
 final class ProbeDemandTest {
 
     private static final long MS = 1_000_000;

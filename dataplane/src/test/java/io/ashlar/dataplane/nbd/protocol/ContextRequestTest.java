@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot tells what changed since earlier ones, a volume does not. */
+/** Checks that snapshots offer changed-block contexts, and volumes do not. */
 class ContextRequestTest {
 
     private static final String BASE = ContextRequest.ALLOCATION;

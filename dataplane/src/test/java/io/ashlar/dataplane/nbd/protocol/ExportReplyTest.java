@@ -26,7 +26,7 @@ class ExportReplyTest {
                 reply, AFTER_EXPORT, reply.length - AFTER_EXPORT - ACK, StandardCharsets.UTF_8);
     }
 
-    /** What "ashlar attach" looks for. */
+    /** Checks the export description that "ashlar attach" relies on. */
     @Test
     void saysWhichOfAllVolumesOfThatNameItIs() {
         assertEquals("Ashlar volume 17 of 2GiB", description(Optional.of(new VolumeId(17))));

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The option haggling. The first byte of an input chooses the TLS mode, what the directory answers
- * and the size of the pieces; the rest is what the client says.
+ * A fuzz target for option negotiation. An input's first byte selects the TLS mode, the directory's
+ * answers and the size of the pieces. The rest is the client's input.
  */
 public final class HandshakeFuzz implements FuzzTarget {
 
@@ -214,7 +214,7 @@ public final class HandshakeFuzz implements FuzzTarget {
         private void rules(int code, int kind) {
             boolean tlsFirst = mode == TlsMode.REQUIRED && !encrypted;
             boolean early = code == OptionCode.STARTTLS || code == OptionCode.ABORT;
-            // Where it is optional, a single volume may be for those who prove themselves.
+            // Where TLS is optional, individual volumes may require a client certificate.
             boolean chooses = code == OptionCode.INFO || code == OptionCode.GO;
             boolean mayDemand = tlsFirst || (chooses && mode == TlsMode.OPTIONAL && !encrypted);
             require(kind != OptionReply.ERR_TLS_REQD || (mayDemand && !early), "TLS demanded");

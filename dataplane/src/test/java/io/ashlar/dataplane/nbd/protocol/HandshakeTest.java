@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The option haggling, option by option, error by error. */
+/** Checks the negotiation of each option, and each of its errors. */
 class HandshakeTest {
 
     private static final String REPLY = "0003e889045565a9";

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the document's three TLS modes ask of the haggling. */
+/** Checks option negotiation in the specification's three TLS modes. */
 class HandshakeTlsTest {
 
     private static Dialogue dialogue(TlsMode tls) {

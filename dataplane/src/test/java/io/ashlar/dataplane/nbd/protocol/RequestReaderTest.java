@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Requests cut from bytes, in both header forms, whatever the pieces they come in. */
+/** Checks request parsing in both header formats, however the input is split. */
 class RequestReaderTest {
 
     private static final String COMPACT_WRITE =

@@ -14,7 +14,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What is not a frame is refused, with a reason, and without waiting or allocating for it. */
+/** Checks that invalid frames are refused with a reason, without waiting or allocating for them. */
 class FrameReaderTest {
 
     private final RandomMessages messages = new RandomMessages(3);

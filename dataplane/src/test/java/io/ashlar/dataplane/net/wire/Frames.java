@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Frames as arrays, and streams of them cut up and decoded. */
+/** Encodes frames as arrays, and decodes streams that are split into pieces. */
 public final class Frames {
 
     private Frames() {}

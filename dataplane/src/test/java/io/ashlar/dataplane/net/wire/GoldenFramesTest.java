@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of each version, as they were first written and as they will be read for ever. */
+/** Checks the golden frames of each wire version, which must stay readable. */
 class GoldenFramesTest {
 
     private static final String PLACE = "/io/ashlar/dataplane/net/golden/";

@@ -40,7 +40,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
 
-/** Messages with arbitrary values, one of every kind a call. */
+/** Generates one message of every kind, with random values, on each call. */
 public final class RandomMessages {
 
     private final Random random;

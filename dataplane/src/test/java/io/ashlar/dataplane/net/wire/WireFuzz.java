@@ -12,9 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Frames between servers. The first byte of an input says whether it is a request or a reply,
- * whether its checksums are made right (else nearly nothing passes them), and the size of the
- * pieces.
+ * A fuzz target for frames between servers. An input's first byte selects request or reply, whether
+ * the checksums are corrected (otherwise almost no input passes them), and the size of the pieces.
  */
 public final class WireFuzz implements FuzzTarget {
 
