@@ -11,6 +11,7 @@ import java.io.Closeable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Freezes a real file system under a coordinator whose only event loop has been writing to it. */
 @Timeout(180)
+@Tag("long")
 final class FrozenDiskTest {
     private static final String AT = "server-1";
     private static final int VOLUME_BYTES = 8 << 20;

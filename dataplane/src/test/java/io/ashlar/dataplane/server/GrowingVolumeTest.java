@@ -14,12 +14,14 @@ import io.ashlar.metadata.model.VolumeRow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Grows a volume while clients are attached, with a real metadata peer, servers and sockets. */
 @Timeout(120)
+@Tag("long")
 class GrowingVolumeTest {
 
     private static final int BEFORE = (8 << 20) + 512;

@@ -11,12 +11,14 @@ import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a server that runs with a Java agent and without {@code --metrics}. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class AgentIT {
 
     /** With {@code AOTMode=on}, the JVM exits if it cannot use its AOT cache. */

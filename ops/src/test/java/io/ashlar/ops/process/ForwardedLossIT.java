@@ -9,11 +9,13 @@ import io.ashlar.ops.report.VolumeReport;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Kills or freezes the coordinator while a client writes through another server (P1, P3, P4). */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class ForwardedLossIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Hands a volume over between servers while clients write at the lease holder and elsewhere. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class HandoverIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(1);

@@ -34,12 +34,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests scheduled backups whose runners are killed or frozen while they upload data. */
 @ExtendWith(OnSharedCluster.class)
+@Tag("long")
 class RunnerIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int SIZE = 96 << 20;

@@ -20,9 +20,11 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Profiles, regions, endpoints, certificates and each source of credentials. */
+@Tag("long")
 class AwsSettingsTest extends OnBucket {
 
     private static final String ROLE = "arn:aws:iam::123456789012:role/backup";

@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
+@Tag("long")
 class S3RetriesTest extends OnBucket {
 
     private static final HttpHandler SLOW_DOWN = error(503, "SlowDown", "Reduce your rate");

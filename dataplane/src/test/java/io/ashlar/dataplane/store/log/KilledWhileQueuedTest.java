@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kills a real process with direct writes in flight, and checks that the kernel completes them. */
 @Timeout(120)
+@Tag("long")
 final class KilledWhileQueuedTest {
     private static final String ANSWERED = "answered ";
     private static final int BLOCKS = 64;
