@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code backup verify} and {@code backup repair}: finds damage, and reports it. */
+/** Verifies the backups in a store and repairs damaged ones. */
 public final class BackupChecks {
     private final Backups backups;
 
@@ -25,9 +25,9 @@ public final class BackupChecks {
     }
 
     /**
-     * Reads one backup, those of a volume, or all.
+     * Verifies one backup, all backups of a volume, or the whole store.
      *
-     * @throws StorageException {@code NOT_FOUND} if there is none
+     * @throws StorageException {@code NOT_FOUND} if no backup matches
      */
     public List<BackupCheckReport.Checked> verify(Optional<String> target) {
         Optional<SnapshotName> one = target.flatMap(SnapshotName::of);
@@ -69,9 +69,7 @@ public final class BackupChecks {
                 .toList();
     }
 
-    /**
-     * Verifies a volume's backups, has them repaired if any is damaged, and verifies those again.
-     */
+    /** Verifies a volume's backups. If any is damaged, runs the repair and verifies those again. */
     public BackupRepairReport repair(String volume, Supplier<Backup> repair) {
         Set<String> damaged = names(verify(Optional.of(volume)), false);
         if (damaged.isEmpty()) {

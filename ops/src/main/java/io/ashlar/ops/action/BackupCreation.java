@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 
-/** Makes and repairs backups, with the snapshot that they need of the cluster. */
+/**
+ * Creates and repairs backups. To back up a live volume, it takes a temporary snapshot, which it
+ * deletes afterwards, even on failure or JVM shutdown.
+ */
 public final class BackupCreation {
     /** Writes a snapshot to the store. */
     private interface SaveOperation {
@@ -47,7 +50,7 @@ public final class BackupCreation {
         this.newProgress = newProgress;
     }
 
-    /** Saves {@code VOLUME@NAME}, or a volume as it is now. */
+    /** Backs up the snapshot {@code VOLUME@NAME}, or a volume's current content. */
     public Backup create(Backups backups, String target, boolean full) {
         SaveOperation operation = full ? backups::createFull : backups::create;
         return SnapshotName.of(target)
@@ -55,7 +58,7 @@ public final class BackupCreation {
                 .orElseGet(() -> saveCurrent(operation, target));
     }
 
-    /** Saves a volume as it is now, and repairs its earlier backups from that. */
+    /** Backs up a volume's current content, and repairs its earlier backups with that data. */
     public Backup repair(Backups backups, String volume) {
         return saveCurrent(backups::repair, volume);
     }
@@ -68,7 +71,7 @@ public final class BackupCreation {
         Backup backup;
         try (IfEnded _ = new IfEnded(() -> deleteOrReport(temporary))) {
             backup = save(operation, temporary.toString(), now);
-        } catch (RuntimeException | OutOfMemoryError e) { // the first cause is the one to report
+        } catch (RuntimeException | OutOfMemoryError e) { // report the original failure
             deleteOrReport(temporary);
             throw e;
         }
@@ -109,7 +112,8 @@ public final class BackupCreation {
     }
 
     /**
-     * The backup is good without this record, which a group of an earlier version does not know.
+     * Records the backup in the metadata. The backup is valid without the record, which older
+     * metadata groups do not support.
      */
     private void recordSuccess(SnapshotRow snapshot, String name) {
         try {

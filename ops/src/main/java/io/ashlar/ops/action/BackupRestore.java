@@ -52,7 +52,7 @@ public final class BackupRestore {
         this.newProgress = newProgress;
     }
 
-    /** Needs no cluster. */
+    /** Restores to a raw image file, which needs no cluster. */
     public RestoreReport toFile(Path file, boolean overwrite) {
         try (ImageFile image = ImageFile.create(file, backup.size(), overwrite)) {
             write(image);
@@ -61,7 +61,9 @@ public final class BackupRestore {
         return report(file.toString(), Optional.empty());
     }
 
-    /** A new volume is deleted again if the restore fails. */
+    /**
+     * Restores to a volume. If it creates the volume and then fails, it deletes the volume again.
+     */
     public RestoreReport toVolume(
             String name, Optional<OverwritePolicy> overwrite, VolumePolicy policy) {
         Optional<VolumeView> existing = find(name);
@@ -157,7 +159,7 @@ public final class BackupRestore {
         }
     }
 
-    /** Also while it is attached, which only this command has done. */
+    /** Forces the deletion, because only this restore can have the new volume attached. */
     private void delete(String name) {
         cluster.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
     }

@@ -10,10 +10,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Has every server close its clients' connections to a volume, and waits until all have. */
+/**
+ * Makes every server close its client connections to a volume, and waits for their confirmations.
+ */
 public final class ClientReconnect {
 
-    /** Servers hear of it with their next heartbeats. */
+    /** Servers receive the request with their next heartbeat. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -27,8 +29,8 @@ public final class ClientReconnect {
     }
 
     public DoneReport run() {
-        // The same number each time: a new leader of the group knows nothing of what the last one
-        // was asked, and no server heeds it twice.
+        // Every poll repeats the request with the same id. A new metadata leader does not know the
+        // old leader's requests, and a server acts on each id only once.
         Query query = new Query.WantReconnect(volume, new SecureRandom().nextLong());
         long startNanos = System.nanoTime();
         Answer.Reconnect wanted = ask(query);

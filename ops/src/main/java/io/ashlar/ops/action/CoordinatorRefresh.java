@@ -8,10 +8,13 @@ import io.ashlar.metadata.model.VolumeView;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits until a volume's coordinator serves it as the tables have it since a change. */
+/** Waits until a volume's coordinator has applied a change to the volume's metadata. */
 final class CoordinatorRefresh {
 
-    /** A coordinator reads its volumes' rows every second or so, and takes milliseconds then. */
+    /**
+     * A coordinator polls its volumes' rows about once a second, and applies a change in
+     * milliseconds.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -19,9 +22,9 @@ final class CoordinatorRefresh {
     private CoordinatorRefresh() {}
 
     /**
-     * Waits.
+     * Polls until the change is applied, and returns the volume's state then.
      *
-     * @param changed what the change was answered with
+     * @param changed the metadata group's answer to the change
      */
     static VolumeView await(MetadataClient metadata, VolumeView changed) {
         VolumeView now = changed;

@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Wraps volumes' keys by the current master key. The keys stay, and so does all that is written.
- */
+/** Rewraps volume keys with the current master key. The volume keys and the data do not change. */
 public final class KeyRewrap {
 
     private final MetadataClient metadata;
@@ -30,10 +28,10 @@ public final class KeyRewrap {
         this.keys = keys;
     }
 
-    /** One volume, which has to be encrypted. */
+    /** Rewraps the key of one volume, which must be encrypted. */
     public List<String> one(String name) {
         List<String> done = List.of();
-        while (done.isEmpty()) { // it was changed meanwhile
+        while (done.isEmpty()) { // retry after a concurrent change
             done = rewrap(List.of(encrypted(name)));
         }
         return done;
@@ -49,8 +47,8 @@ public final class KeyRewrap {
     }
 
     /**
-     * All that are encrypted, also those that are made meanwhile. None changes unless every key can
-     * be unwrapped.
+     * Rewraps the keys of all encrypted volumes, including any created meanwhile. Each pass unwraps
+     * all of its keys before it changes one.
      */
     public List<String> all() {
         Set<String> done = new LinkedHashSet<>();
@@ -62,7 +60,7 @@ public final class KeyRewrap {
         return List.copyOf(done);
     }
 
-    /** Those whose keys another master key wraps. */
+    /** Lists the volumes whose keys are not wrapped by the current master key. */
     private List<VolumeRow> withOldMasterKey() {
         VolumePages pages =
                 new VolumePages(query -> Answers.expect(metadata.ask(query), Answer.Volumes.class));
@@ -80,7 +78,7 @@ public final class KeyRewrap {
         List<String> done = new ArrayList<>();
         for (int i = 0; i < changes.size(); i++) {
             Answer answer = metadata.submit(changes.get(i));
-            // One that was changed or deleted meanwhile is looked at again.
+            // After a concurrent change or deletion, the caller reads the volume again.
             boolean changed =
                     answer instanceof Answer.Rejected rejected
                             && (rejected.code() == ErrorCode.CONFLICT

@@ -4,7 +4,10 @@ import io.ashlar.common.error.StorageException;
 import io.ashlar.ops.tool.IfEnded;
 import java.util.function.Consumer;
 
-/** A volume that a command has made and fills: unless it is filled to the end, it is deleted. */
+/**
+ * Deletes a newly created volume unless it is filled completely, so that a failed or interrupted
+ * restore leaves no partial volume.
+ */
 final class NewVolumeGuard {
 
     private final String name;
@@ -12,10 +15,10 @@ final class NewVolumeGuard {
     private final Consumer<String> errors;
 
     /**
-     * Of one volume.
+     * Creates a guard for one volume.
      *
-     * @param deletion fails if the volume stays
-     * @param errors are told what they have to do if the process is ended and the volume stays
+     * @param deletion deletes the volume, or throws
+     * @param errors receives a message for the user if the deletion fails during JVM shutdown
      */
     NewVolumeGuard(String name, Runnable deletion, Consumer<String> errors) {
         this.name = name;
@@ -24,14 +27,14 @@ final class NewVolumeGuard {
     }
 
     /**
-     * Fills it.
+     * Runs the writer, and deletes the volume if that fails or the JVM shuts down.
      *
-     * @throws StorageException with the first cause, also if the volume cannot be deleted either
+     * @throws StorageException with the writer's failure, even if the deletion fails too
      */
     void fill(Runnable writer) {
         try (IfEnded _ = new IfEnded(this::onShutdown)) {
             writer.run();
-        } catch (RuntimeException | OutOfMemoryError e) { // whatever it is, nothing half-made stays
+        } catch (RuntimeException | OutOfMemoryError e) { // clean up after any failure
             try {
                 deletion.run();
             } catch (StorageException notDeleted) {

@@ -45,11 +45,12 @@ public final class OverwriteGuard {
     }
 
     /**
-     * Applies all guards.
+     * Applies the safeguards that the policy selects.
      *
-     * @param command names the snapshot
-     * @param checkSource reads the new content; it is not called if the volume has no data to lose
-     * @return the snapshot that was taken
+     * @param command becomes part of the snapshot's name
+     * @param checkSource validates the new content; it is not called if the volume has no data to
+     *     lose
+     * @return the snapshot, if one was taken
      */
     public Optional<SnapshotName> prepare(
             String command, OverwritePolicy options, Runnable checkSource) {
@@ -128,7 +129,7 @@ public final class OverwriteGuard {
         return cluster.ask(new Query.ShowVolume(volume), Answer.Volume.class).view();
     }
 
-    /** The failure of a command that has overwritten a part of the volume. */
+    /** Returns the exception for a command that failed after overwriting part of the volume. */
     public StorageException partial(Throwable cause, String done, Optional<SnapshotName> saved) {
         return PartialFailure.failure(
                 cause,

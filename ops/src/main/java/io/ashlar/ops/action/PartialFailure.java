@@ -3,16 +3,16 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 
-/** Says of work that ended in the middle why, and what it left. */
+/** Builds the error for an operation that failed halfway: the cause, and the state that it left. */
 final class PartialFailure {
 
     private PartialFailure() {}
 
     /**
-     * A failure for people.
+     * Combines a failure with a description of its consequences.
      *
-     * @param failure whatever it was: also then they have to know what is left
-     * @param leftover in words, with the remedy
+     * @param failure of any type, because the user needs to know the consequences in every case
+     * @param leftover describes the remaining state and the remedy
      */
     static StorageException failure(Throwable failure, String leftover) {
         ErrorCode code = failure instanceof StorageException known ? known.code() : ErrorCode.IO;

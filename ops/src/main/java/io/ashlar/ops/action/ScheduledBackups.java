@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /** Sets, lists, removes and runs backup schedules. */
 public final class ScheduledBackups {
-    /** With the backoff between them, about 10 s. */
+    /** With backoff, these attempts take about 10 s. */
     private static final int ATTEMPTS = 16;
 
     private final MetadataClient metadata;

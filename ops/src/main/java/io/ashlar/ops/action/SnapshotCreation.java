@@ -27,12 +27,15 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
-/** Has snapshots planned and waits until their coordinators have taken them: all or none. */
+/**
+ * Takes snapshots of one or more volumes, all or none. It plans them in the metadata group and
+ * polls until the coordinators have taken them. On failure or timeout it deletes them again.
+ */
 public final class SnapshotCreation {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** Of events: a snapshot that has just failed is among them. */
+    /** How many events to search for the reason why a snapshot has just failed. */
     private static final int RECENT_EVENTS = 50;
 
     private final MetadataClient metadata;
@@ -56,7 +59,7 @@ public final class SnapshotCreation {
     }
 
     private List<SnapshotRow> plan(List<SnapshotName> names) {
-        // One request id for all attempts: a repetition plans nothing twice.
+        // All retries use one request id, so the snapshots are planned only once.
         Command command =
                 new Command.PlanSnapshots(
                         UUID.randomUUID(),
@@ -66,7 +69,7 @@ public final class SnapshotCreation {
                         System.currentTimeMillis(),
                         true);
         Answer answer = metadata.submit(command);
-        // A new leader has to hear from all servers first what they can do.
+        // A new leader refuses until all servers have reported their feature levels.
         while (answer instanceof Answer.Rejected(ErrorCode code, String _)
                 && code == ErrorCode.UNAVAILABLE
                 && pause()) {
@@ -75,7 +78,7 @@ public final class SnapshotCreation {
         return Answers.expect(answer, Answer.Snapshots.class).snapshots();
     }
 
-    /** False if the time is over. */
+    /** Sleeps for one poll interval, and returns false if the deadline has passed. */
     private boolean pause() {
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         return System.nanoTime() - deadline < 0;
@@ -116,7 +119,7 @@ public final class SnapshotCreation {
         }
     }
 
-    /** Why a snapshot that was planned is there no more: one of those may have failed for all. */
+    /** Explains why a planned snapshot has disappeared. The failure of any one cancels them all. */
     private StorageException gone(List<SnapshotName> names, SnapshotName name) {
         if (metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
                 instanceof Answer.News events) {
@@ -144,7 +147,7 @@ public final class SnapshotCreation {
                 .orElseGet(() -> likelyCause(view));
     }
 
-    /** The one of a group that is the least far. */
+    /** Returns the snapshot of a group that has made the least progress. */
     private Optional<SnapshotRow> slowest(SnapshotId group) {
         Query query = new Query.AwaitSnapshots(group, SnapshotGroup.Stage.PLANNED);
         return metadata.ask(query) instanceof Answer.Snapshots found
@@ -165,7 +168,7 @@ public final class SnapshotCreation {
                                 .formatted(view.volume().name()));
     }
 
-    /** What became of them, for people. */
+    /** Deletes the planned snapshots, and describes the outcome for the error message. */
     private String rollBack(List<SnapshotName> names, List<SnapshotRow> planned) {
         try {
             for (int i = 0; i < planned.size(); i++) {
@@ -177,7 +180,7 @@ public final class SnapshotCreation {
         }
     }
 
-    /** Not what somebody made meanwhile under the same name. */
+    /** Checks the id first, so as not to delete a newer snapshot with the same name. */
     private void rollBack(SnapshotName name, SnapshotRow planned) {
         if (metadata.ask(new Query.ReadVolume(planned.volume())) instanceof Answer.Volume shown
                 && shown.view().namedSnapshots().stream()

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds snapshots by name, and tells what changed between two of them. */
+/** Lists the ranges that changed between two snapshots of a volume, without reading their data. */
 public final class SnapshotDiff {
 
     private final ClusterAccess cluster;
@@ -21,11 +21,10 @@ public final class SnapshotDiff {
     }
 
     /**
-     * Compares.
+     * Compares two snapshots.
      *
-     * @param from {@code VOLUME@NAME} or a mark
-     * @param to {@code VOLUME@NAME}, or {@code VOLUME} for its newest snapshot; that is also meant
-     *     if it is empty
+     * @param from {@code VOLUME@NAME}, or a mark from {@code ashlar snapshot mark}
+     * @param to {@code VOLUME@NAME}; {@code VOLUME} or empty selects the newest snapshot
      */
     public SnapshotDiffReport run(String from, Optional<String> to) {
         Optional<SnapshotName> earlier = SnapshotName.of(from);

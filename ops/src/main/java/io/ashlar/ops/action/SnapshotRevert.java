@@ -18,7 +18,7 @@ public final class SnapshotRevert {
         this.warnings = warnings;
     }
 
-    /** {@code force}: also while a server serves the volume, perhaps to a client. */
+    /** Reverts the volume. With {@code force}, it does not wait for clients to detach. */
     public RevertReport run(SnapshotName name, boolean force) {
         VolumeExports snapshots = new VolumeExports(cluster);
         SnapshotSource before = snapshots.source(name.toString());

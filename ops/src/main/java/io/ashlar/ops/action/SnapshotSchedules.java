@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Makes, shows and ends schedules of snapshots. */
+/** Sets, lists and removes snapshot schedules. */
 public final class SnapshotSchedules {
 
     private final ClusterAccess cluster;
@@ -31,7 +31,7 @@ public final class SnapshotSchedules {
     /**
      * Parses a time of day.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static LocalTime time(String text) {
         try {
@@ -63,7 +63,7 @@ public final class SnapshotSchedules {
         return cluster.volumes(false).names();
     }
 
-    /** Ends those of exactly these volumes, all or the one with a period. */
+    /** Removes the schedules of exactly these volumes, or only the one with the given period. */
     public void remove(List<String> volumes, Optional<Period> every, boolean snapshots) {
         Map<VolumeId, String> names = names();
         Set<String> wanted = new TreeSet<>(volumes);

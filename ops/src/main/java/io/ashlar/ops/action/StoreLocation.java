@@ -6,16 +6,19 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 
-/** The location of a backup store as the mapping tables record it. */
+/**
+ * Validates and normalises the location of a backup store before it is recorded in the metadata.
+ */
 public final class StoreLocation {
     private static final String S3 = "s3://";
 
     private StoreLocation() {}
 
     /**
-     * One spelling for each store, which means the same in any working directory.
+     * Returns the canonical form of a location, which does not depend on the working directory.
      *
-     * @throws StorageException {@code INVALID} if no runner could open it, or it may hold a secret
+     * @throws StorageException {@code INVALID} if no runner could open it, or it may contain a
+     *     secret
      */
     public static String of(String location) {
         if (location.isBlank()) {

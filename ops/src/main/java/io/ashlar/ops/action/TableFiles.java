@@ -21,21 +21,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Files with the mapping tables: from the group or the devices, and into a new peer. */
+/**
+ * Exports, checks, rebuilds and imports the mapping tables as text files, for disaster recovery.
+ */
 public final class TableFiles {
 
     private TableFiles() {}
 
-    /** Writes the tables as the group has them now. */
+    /** Writes the running group's tables to a file. */
     public static void export(MetadataClient metadata, Path file) {
         TableText.write(file, TableText.Source.GROUP, to -> TableExport.copy(metadata, to));
     }
 
     /**
-     * Compares tables with devices.
+     * Compares tables with device descriptions.
      *
-     * @param rows gives every row of the tables
-     * @throws StorageException {@code INVALID} naming a row that does not fit to the others
+     * @param rows passes every row of the tables to its argument
+     * @throws StorageException {@code INVALID} naming a row that is inconsistent with the others
      */
     public static CheckReport check(Consumer<Consumer<TableRow>> rows, List<Path> descriptions) {
         MemoryTables tables = new MemoryTables();
@@ -54,9 +56,10 @@ public final class TableFiles {
     }
 
     /**
-     * Makes a peer's directory.
+     * Creates the directory of a new group's first peer from a file of tables.
      *
-     * @param unchanged whether somebody vouches for it that nothing has changed since the export
+     * @param unchanged whether the operator confirms that no server has run since the file was
+     *     written
      */
     public static void importInto(PeerConfig peer, Path file, boolean unchanged) {
         if (!unchanged) {
@@ -68,7 +71,9 @@ public final class TableFiles {
         FirstPeer.make(peer, Instant.now(), to -> TableText.read(file, to));
     }
 
-    /** Makes tables of what devices say, if nothing is left to decide. */
+    /**
+     * Rebuilds the tables from device descriptions, and writes them if no question remains open.
+     */
     public static RebuildReport rebuild(
             List<Path> descriptions, Rebuild.Answers answers, Optional<Path> out) {
         Rebuild.Result result =

@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Deletes a volume. Its server keeps the lease for a moment after the last client has left, in case
- * that comes right back: a script that detaches and deletes does not have to know of it.
+ * Deletes a volume. A server keeps the lease briefly after the last client detaches, in case the
+ * client returns. The deletion is retried meanwhile, so a script can detach and delete at once.
  */
 public final class VolumeDeletion {
 
-    /** With the pauses between them some 3 s: a lease without clients ends after 1 s. */
+    /** These attempts take about 3 s. A lease without clients ends after 1 s. */
     private static final int ATTEMPTS = 30;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -25,7 +25,7 @@ public final class VolumeDeletion {
         this(metadata, () -> LockSupport.parkNanos(RETRY_DELAY.toNanos()));
     }
 
-    /** {@code pause} lets a tenth of a second pass. */
+    /** Lets tests replace the delay between attempts. */
     VolumeDeletion(MetadataClient metadata, Runnable pause) {
         this.metadata = metadata;
         this.pause = pause;
@@ -40,7 +40,7 @@ public final class VolumeDeletion {
         return Answers.expect(submit(command), Answer.Done.class);
     }
 
-    /** The last answer: a volume that is held all the while has clients. */
+    /** Retries while the volume is in use, and returns the last answer. */
     Answer submit(DeleteVolume command) {
         Answer answer = metadata.submit(command);
         for (int i = 1; i < ATTEMPTS && inUse(answer); i++) {

@@ -29,7 +29,7 @@ public final class VolumeExports {
     /**
      * Parses {@code VOLUME@NAME}.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static SnapshotName parseSnapshotName(String text) {
         return SnapshotName.of(text)
@@ -39,7 +39,7 @@ public final class VolumeExports {
                                 "'" + text + "' is not VOLUME@NAME, for example demo@monday"));
     }
 
-    /** A snapshot by its name, or the newest of a volume. */
+    /** Looks up the snapshot {@code VOLUME@NAME}, or the newest snapshot of {@code VOLUME}. */
     public SnapshotSource source(String name) {
         Optional<SnapshotName> snapshot = SnapshotName.of(name);
         String volume = snapshot.map(SnapshotName::volume).orElse(name);
@@ -62,7 +62,7 @@ public final class VolumeExports {
                 view, row, export(view, servers, volume + "@" + row.name(), same));
     }
 
-    /** Attaches to a volume where it is served, or else anywhere. */
+    /** Attaches to a volume, preferably at its coordinator. */
     BulkClient attach(String volume) {
         VolumeView view = cluster.volume(volume);
         List<ServerRow> servers =
@@ -70,7 +70,8 @@ public final class VolumeExports {
         Predicate<VolumeView> same = now -> now.volume().id().equals(view.volume().id());
         BulkClient client = BulkClient.attach(export(view, servers, volume, same), List.of());
         try {
-            // Only now: a loss is recorded by the takeover, which the attachment may have caused.
+            // Check for lost writes only after attaching, which may cause the takeover that records
+            // them.
             Query read = new Query.ReadVolume(view.volume().id());
             if (cluster.ask(read, Answer.Volume.class).view().extents().stream()
                     .anyMatch(ExtentRow::lossUntold)) {
@@ -91,7 +92,10 @@ public final class VolumeExports {
         return SnapshotSource.hasData(export(view, servers, volume, _ -> true));
     }
 
-    /** NBD knows only names, and what is deleted leaves its name to the next. */
+    /**
+     * Describes an export, with a check that it is still the same volume or snapshot. NBD
+     * identifies exports by name, and a name can be reused after a deletion.
+     */
     private BulkExport export(
             VolumeView view, List<ServerRow> servers, String name, Predicate<VolumeView> same) {
         Query show = new Query.ShowVolume(view.volume().name());

@@ -7,7 +7,7 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.model.VolumeView;
 import io.ashlar.ops.report.VolumeReport;
 
-/** Grows a volume and waits until its coordinator serves the new bytes. */
+/** Grows a volume and waits until its coordinator serves the new size. */
 public final class VolumeGrowth {
 
     private final MetadataClient metadata;

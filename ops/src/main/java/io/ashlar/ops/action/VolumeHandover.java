@@ -12,13 +12,13 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** Asks for a planned handover and follows it to its end. */
+/** Moves a volume's lease to another server, and polls until that server holds it. */
 public final class VolumeHandover {
 
-    /** The holder hears of it with its next heartbeat, and takes milliseconds then. */
+    /** The lease holder receives the request with its next heartbeat, and acts in milliseconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** A new leader of the metadata group knows nothing of what the last one was asked. */
+    /** The request is repeated because it does not survive a change of the metadata leader. */
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** An operator's override (P6): what it would lose, and having it done. */
+/**
+ * Promotes a stale mirror into the in-sync set at an operator's request (protocol property P6), or
+ * previews what that would lose.
+ */
 public final class VolumeOverride {
 
     private final MetadataClient metadata;
@@ -37,13 +40,13 @@ public final class VolumeOverride {
         this.chosen = new MirrorId(chosen);
     }
 
-    /** Only looks. */
+    /** Previews the override without changing anything. */
     public OverrideReport explain() {
         VolumeView view = view();
         return report(view, extent(view), false);
     }
 
-    /** Has it done to the set as it is now; a set that changes meanwhile is refused. */
+    /** Applies the override. It is refused if the in-sync set changes concurrently. */
     public OverrideReport accept(String operator, String reason) {
         VolumeView view = view();
         ExtentRow extent = extent(view);

@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of a training that starts each daemon by its command line, scrapes it, and ends it. What
- * fails here only makes later starts slower.
+ * The last step of an AOT training run: starts each daemon through its command line, scrapes its
+ * metrics and stops it. A failure is only reported, because it just makes later starts slower.
  */
 final class AotDaemonTraining {
     private static final String LOOPBACK = "127.0.0.1:";
@@ -31,7 +31,7 @@ final class AotDaemonTraining {
     private final int firstPort;
     private final PrintWriter err;
 
-    /** The daemons take four ports from {@code firstPort} on. */
+    /** The daemons use four consecutive ports, starting at {@code firstPort}. */
     AotDaemonTraining(Path directory, List<HostPort> group, int firstPort, PrintWriter err) {
         this.err = err;
         this.directory = directory;
@@ -39,7 +39,7 @@ final class AotDaemonTraining {
         this.firstPort = firstPort;
     }
 
-    /** The server joins the group; the peer is a group of its own. */
+    /** Runs a server that joins the training cluster, and then a metadata group of one peer. */
     void run() {
         train(
                 "server",

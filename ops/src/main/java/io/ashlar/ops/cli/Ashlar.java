@@ -44,7 +44,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
-/** The root of the command line. Options that every command knows may stand before or after it. */
+/**
+ * The entry point and root command of {@code ashlar}. Its global options are accepted before or
+ * after a subcommand.
+ */
 @Command(
         name = "ashlar",
         description = "Distributed, mirrored block storage over NBD.",
@@ -54,10 +57,13 @@ import picocli.CommandLine.TypeConversionException;
         sortOptions = false)
 public final class Ashlar {
 
-    /** Names the directory of the TLS files where {@code --tls} does not. */
+    /** The environment variable that names the TLS directory if {@code --tls} does not. */
     static final String TLS_VARIABLE = "ASHLAR_TLS";
 
-    /** Names the file with the two that follow, where a machine has them for all its commands. */
+    /**
+     * The environment variable that names the file with this machine's defaults for {@code
+     * --metadata} and {@code --tls}.
+     */
     private static final String CONFIG_VARIABLE = "ASHLAR_CONFIG";
 
     private final Session session;
@@ -66,10 +72,10 @@ public final class Ashlar {
         this.session = session;
     }
 
-    /** Runs one command and ends the process with its exit code. */
+    /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
         Preloading.begin();
-        // gRPC inside Ratis logs through java.util.logging: into our log, not onto the terminal.
+        // Ratis' gRPC uses java.util.logging. Route that to SLF4J instead of the terminal.
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
@@ -97,7 +103,7 @@ public final class Ashlar {
                             + e.getMessage());
             System.exit(ExitCode.SOFTWARE);
         } catch (Error e) {
-            // Other threads would keep the rest of a daemon alive, and nobody would start it anew.
+            // Exit, or other threads would keep a broken daemon alive and prevent its restart.
             err.println("ashlar: internal error, please report it with this stack trace");
             e.printStackTrace(err);
             System.exit(ExitCode.SOFTWARE);
@@ -108,7 +114,7 @@ public final class Ashlar {
         return new RaftMetadataClient(group, RaftMetadataClient.DEFAULT_LIMIT, tls);
     }
 
-    /** The environment variables, and where they are silent what this machine's file says. */
+    /** Returns the environment variables, with defaults from this machine's configuration file. */
     private static Map<String, String> environment() {
         Map<String, String> all = new HashMap<>(System.getenv());
         Path file = Path.of(all.getOrDefault(CONFIG_VARIABLE, "/etc/ashlar/ashlar.conf"));
@@ -121,7 +127,7 @@ public final class Ashlar {
         return all;
     }
 
-    /** Runs one command, with the options of the file that it names. */
+    /** Runs one command, after adding the options from its {@code --config} file. */
     static int execute(CommandLine ashlar, String... args) {
         try {
             requireDecoded(args);
@@ -132,7 +138,10 @@ public final class Ashlar {
         }
     }
 
-    /** Java replaces bytes that it cannot decode, and a path would then name another file. */
+    /**
+     * Rejects arguments that the JVM could not decode. It replaces such bytes, so a path would name
+     * a different file.
+     */
     private static void requireDecoded(String... args) {
         for (String argument : args) {
             if (argument.contains("\uFFFD")) {
@@ -145,13 +154,13 @@ public final class Ashlar {
     }
 
     /**
-     * The command line.
+     * Builds the picocli command tree.
      *
      * @param connector opens a client of a metadata group
      * @param environment the environment variables
-     * @param out where results go
-     * @param err where errors go
-     * @param arguments that it will be run with; without any it has all commands
+     * @param out receives results
+     * @param err receives errors, warnings and progress
+     * @param arguments selects the subcommands to build; all are built if there are none
      */
     static CommandLine commandLine(
             Session.Connector connector,
@@ -165,7 +174,7 @@ public final class Ashlar {
         session.fallback(devClusters::find);
         Optional.ofNullable(environment.get(TLS_VARIABLE)).map(Path::of).ifPresent(session::tls);
         ErrorHandler failures = new ErrorHandler(session);
-        // No option needs picocli's converters for these, and it would load them all.
+        // No option needs picocli's converters for these types, and loading them takes time.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         CommandLine ashlar = new CommandLine(new Ashlar(session));
         Subcommands.neededFor(arguments, session, devClusters, out, err)
@@ -192,7 +201,9 @@ public final class Ashlar {
         return ashlar;
     }
 
-    /** Shows a parser's own message instead of picocli's, which names Java types. */
+    /**
+     * Adapts a parser so that errors show its message instead of picocli's, which names Java types.
+     */
     private static <T> ITypeConverter<T> strictly(Function<String, T> parser) {
         return text -> {
             try {

@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar attach}: a volume as a disk of the Linux kernel, kept attached until it ends. */
+/**
+ * {@code ashlar attach}: attaches a volume as a Linux block device, and keeps running to replace
+ * failed connections until the device is detached.
+ */
 @Command(
         name = "attach",
         description =

@@ -41,7 +41,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ashlar backup ...}. */
+/** {@code ashlar backup}: the subcommands that work directly on a backup store. */
 @Command(
         name = "backup",
         description = "Manages incremental backups of volumes in a directory or an S3 bucket.")
@@ -60,7 +60,10 @@ final class BackupCommands {
         this.warnings = new Warnings(session, err);
     }
 
-    /** Prints the result, and then fails if {@code failure} finds fault with it. */
+    /**
+     * Prints the result of {@code work}, and then fails if {@code failure} returns a message for
+     * it.
+     */
     private <R extends Report> void run(
             StoreOptions store, Function<Backups, R> work, Function<R, Optional<String>> failure) {
         R report = store.use(warnings, work);
@@ -313,7 +316,10 @@ final class BackupCommands {
         return cluster.map(id -> id.toLowerCase(Locale.ROOT));
     }
 
-    /** Pruning needs no cluster, so it does without one that is not named or does not answer. */
+    /**
+     * Returns the cluster's id, or empty if no cluster is configured or reachable. Pruning works
+     * without one.
+     */
     private Optional<String> reachableCluster() {
         try {
             session.namedGroup();

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar bench}: a short standard load, made by fio over NBD. */
+/** {@code ashlar bench}: runs a fixed set of short fio workloads against a volume over NBD. */
 @Command(
         name = "bench",
         description =
@@ -29,7 +29,7 @@ final class BenchCommand implements Runnable {
 
     private static final Tool FIO = new Tool("fio", "fio").endingWithUs();
 
-    /** What fio is asked for. */
+    /** The parameters of one fio job. */
     private record Workload(String name, String pattern, String size, int depth, boolean writes) {}
 
     private static final List<Workload> WORKLOADS =
@@ -106,7 +106,10 @@ final class BenchCommand implements Runnable {
                 microseconds(side.get("clat_ns").get("percentile")));
     }
 
-    /** Latencies by percentile, of fio's in ns: it names them as in C, wherever it runs. */
+    /**
+     * Converts fio's latency percentiles from nanoseconds. Its keys use a decimal point in every
+     * locale.
+     */
     static SortedMap<Double, Double> microseconds(JsonNode percentiles) {
         SortedMap<Double, Double> microseconds = new TreeMap<>();
         for (double percentile : new double[] {1, 50, 90, 99, 99.9, 99.99}) {

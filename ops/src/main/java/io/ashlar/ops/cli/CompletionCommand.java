@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code ashlar completion}: what a shell needs to complete our commands and options. */
+/** {@code ashlar completion}: prints a shell completion script. */
 @Command(
         name = "completion",
         description =
@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
                         + "completion bash)'.")
 final class CompletionCommand implements Runnable {
 
-    /** Those that the script knows; it finds out itself in which it runs. */
+    /** The supported shells. One script serves both, and detects the shell itself. */
     enum Shell {
         BASH,
         ZSH

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
-/** {@code ashlar config ...}: files of options for what runs for long. */
+/** {@code ashlar config}: generates and checks the configuration files of long-running commands. */
 @Command(name = "config", description = "Generates and checks configuration files for --config.")
 final class ConfigCommands {
 
@@ -173,7 +173,8 @@ final class ConfigCommands {
     }
 
     /**
-     * As they are declared; those of every command, which are methods and have no order, by name.
+     * Returns a command's options in declaration order, followed by the global options sorted by
+     * name. Those are declared on methods, whose order reflection does not preserve.
      */
     static List<OptionSpec> inOrder(CommandSpec command) {
         return command.options().stream()
@@ -185,7 +186,7 @@ final class ConfigCommands {
                 .toList();
     }
 
-    /** The default, which the description of some options has in brackets. */
+    /** Returns the option's default, taken from its description if necessary, or else its label. */
     private static String value(OptionSpec option) {
         Matcher named = DEFAULT.matcher(String.join(" ", option.description()));
         return Optional.ofNullable(option.defaultValue())
@@ -196,7 +197,7 @@ final class ConfigCommands {
         return OptionsFile.command(spec.root().commandLine(), command);
     }
 
-    /** Those that take a file. */
+    /** Returns the names of the commands that accept {@code --config}. */
     private List<String> commands() {
         return spec.root().subcommands().entrySet().stream()
                 .filter(entry ->

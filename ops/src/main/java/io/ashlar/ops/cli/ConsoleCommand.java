@@ -14,7 +14,10 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar console}: a process of its own, so that no daemon opens a door for browsers. */
+/**
+ * {@code ashlar console}: serves the web console. It is a separate process, so that browsers never
+ * connect to a storage or metadata daemon.
+ */
 @Command(
         name = "console",
         description = "Serves a read-only web page with the state of the cluster.")

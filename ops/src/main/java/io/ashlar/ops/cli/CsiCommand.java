@@ -16,7 +16,7 @@ import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar csi}: gives volumes to Kubernetes. */
+/** {@code ashlar csi}: runs the CSI driver for Kubernetes. */
 @Command(
         name = "csi",
         description = "Runs the Container Storage Interface (CSI) driver for Kubernetes.")

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar detach}. */
+/** {@code ashlar detach}: disconnects a block device that {@code ashlar attach} connected. */
 @Command(
         name = "detach",
         description = "Detaches a block device from its volume. Needs root on Linux.")

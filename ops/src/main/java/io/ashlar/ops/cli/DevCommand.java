@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar dev}: a whole cluster in one process, for a first look and for development. */
+/** {@code ashlar dev}: runs a whole cluster in one process, for evaluation and development. */
 @Command(
         name = "dev",
         description =
@@ -108,7 +108,10 @@ final class DevCommand implements Runnable {
                 });
     }
 
-    /** The cluster is useful even if commands cannot find it. */
+    /**
+     * Lets other commands discover the cluster. A failure is not fatal, because {@code --metadata}
+     * still works.
+     */
     private Closeable register(EmbeddedCluster cluster) {
         String group = list(cluster.group());
         try {

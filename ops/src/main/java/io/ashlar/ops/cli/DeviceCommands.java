@@ -35,7 +35,10 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar device ...}: what is done at the machine that has the device. */
+/**
+ * {@code ashlar device}: inspection and recovery of devices. All subcommands except {@code remove}
+ * run on the machine that has the device.
+ */
 @Command(
         name = "device",
         description =
@@ -66,7 +69,7 @@ final class DeviceCommands {
                         .filter(row ->
                                 row.path().equals(device) || row.id().toString().equals(device))
                         .toList();
-        // Its successor is in the same directory.
+        // Prefer failed devices, because a replacement has the same path.
         List<DeviceRow> failed =
                 named.stream().filter(row -> row.state() == DeviceState.FAILED).toList();
         List<DeviceRow> removed = failed.isEmpty() ? named : failed;
@@ -135,7 +138,7 @@ final class DeviceCommands {
                 "The server then uses the device in DIR, or creates a new one if " + "DIR is empty."
             })
     void replace(@Parameters(paramLabel = "DIR") Path directory) {
-        Optional<DeviceId> _ = DeviceFormat.identity(directory); // refuses one that is in use
+        Optional<DeviceId> _ = DeviceFormat.identity(directory); // throws if the device is in use
         DeviceFormat.replace(directory);
         session.print(new DoneReport("replaced", directory.toString()));
     }

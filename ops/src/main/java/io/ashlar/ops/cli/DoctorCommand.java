@@ -26,7 +26,9 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 
-/** {@code ashlar doctor}. */
+/**
+ * {@code ashlar doctor}: checks this machine, its certificates, the metadata peers and the servers.
+ */
 @Command(
         name = "doctor",
         description =

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar events}. */
+/** {@code ashlar events}: prints the cluster's event log, and optionally polls for new events. */
 @Command(name = "events", description = "Shows the cluster's event log.")
 final class EventsCommand implements Runnable {
 
@@ -75,7 +75,7 @@ final class EventsCommand implements Runnable {
         });
     }
 
-    /** Ends when nobody reads any more. */
+    /** Polls for events until standard output is closed. */
     private void follow(MetadataClient metadata, long from, List<NewsRow> first) {
         List<NewsRow> rows = new ArrayList<>(first);
         long next = from;
@@ -87,12 +87,14 @@ final class EventsCommand implements Runnable {
             } catch (StorageException e) {
                 if (e.code() != ErrorCode.UNAVAILABLE) {
                     throw e;
-                } // it has waited; what happens meanwhile is read later
+                } // keep polling; a later poll returns the missed events
             }
         }
     }
 
-    /** Reads to the end, and says where that is. */
+    /**
+     * Adds all matching events from {@code from} on to {@code rows}, and returns the next position.
+     */
     private long read(MetadataClient metadata, long from, List<NewsRow> rows) {
         long next = from;
         while (true) {

@@ -28,7 +28,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar explain}. */
+/** {@code ashlar explain}: diagnoses the whole cluster, or one volume, server or device. */
 @Command(
         name = "explain",
         description =
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
                         + "recovery, and what to do.")
 final class ExplainCommand implements Callable<Integer> {
 
-    /** For metadata peers that are slow; only a frozen one takes it. */
+    /** How long to wait for the peers' states. Only a frozen peer uses all of it. */
     private static final long PEER_TIMEOUT_MILLIS = 2_000;
 
     private final Session session;
@@ -53,7 +53,7 @@ final class ExplainCommand implements Callable<Integer> {
         this.session = session;
     }
 
-    /** What keeps the group from answering is an answer, too, though not a good end. */
+    /** If the metadata group is unavailable, this prints the diagnosis of that and returns 1. */
     @Override
     public Integer call() {
         PeerSurvey survey = session.survey();
@@ -92,7 +92,7 @@ final class ExplainCommand implements Callable<Integer> {
                 subject.get());
     }
 
-    /** A volume before a server before a device: the first that is called so. */
+    /** Explains the volume, server or device with this name, searched in that order. */
     private static ExplainReport explainSubject(
             MetadataClient metadata, ClusterTables cluster, String name) {
         if (metadata.ask(new Query.ShowVolume(name)) instanceof Answer.Volume(VolumeView view)) {

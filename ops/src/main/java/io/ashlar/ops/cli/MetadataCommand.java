@@ -34,7 +34,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar metadata}: the daemon of one metadata peer, and changes of the group. */
+/**
+ * {@code ashlar metadata}: runs a metadata peer. Its subcommands administer and recover the group.
+ */
 @Command(
         name = "metadata",
         addMethodSubcommands = false,
@@ -108,7 +110,9 @@ final class MetadataCommand implements Runnable {
         }
     }
 
-    /** Not picocli's to check: {@code metadata remove} goes without. */
+    /**
+     * The daemon's options cannot be marked as required, because the subcommands do not take them.
+     */
     private static StorageException missing(String option) {
         return new StorageException(ErrorCode.INVALID, "a metadata peer needs " + option);
     }

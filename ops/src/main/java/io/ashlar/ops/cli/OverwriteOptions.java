@@ -3,7 +3,7 @@ package io.ashlar.ops.cli;
 import io.ashlar.ops.action.OverwritePolicy;
 import picocli.CommandLine.Option;
 
-/** The options that turn off the guards of a command that overwrites a volume. */
+/** The options that turn off the safeguards of a command that overwrites a volume. */
 final class OverwriteOptions {
     @Option(
             names = "--force",

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
-/** How a volume is to be kept; what is not given stays as it is. */
+/** The options for a volume's mirror counts and I/O limits. */
 final class PolicyOptions {
 
     @Option(
@@ -53,7 +53,7 @@ final class PolicyOptions {
                             + "(default: 0 for a new volume).")
     private Optional<Long> burst = Optional.empty();
 
-    /** What is wanted of a volume that is kept so now. */
+    /** Returns {@code current} with the given options applied. */
     VolumePolicy of(VolumePolicy current) {
         VolumeLimits limits = current.limits();
         return checked(() ->
@@ -67,12 +67,14 @@ final class PolicyOptions {
                         current.key()));
     }
 
-    /** So many mirrors, and all else as usual. */
+    /** Returns the default policy with {@code count} mirrors. */
     static VolumePolicy mirrors(int count) {
         return checked(() -> new VolumePolicy(count, 1));
     }
 
-    /** The same with so many mirrors. */
+    /**
+     * Returns {@code from} with {@code count} mirrors, and a lower in-sync minimum if necessary.
+     */
     static VolumePolicy mirrors(int count, VolumePolicy from) {
         int minInSync = Math.min(count, from.minInSync());
         return checked(() -> new VolumePolicy(count, minInSync, from.limits(), from.key()));

@@ -7,7 +7,9 @@ import io.ashlar.ops.tables.Rebuild.Missing;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** What an operator answers to the questions of {@code ashlar metadata rebuild}. */
+/**
+ * The options with which an operator answers the open questions of {@code ashlar metadata rebuild}.
+ */
 final class RebuildOptions {
 
     @Option(

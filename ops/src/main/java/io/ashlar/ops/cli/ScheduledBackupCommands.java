@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
 
-    /** Adds them to the command {@code backup}. */
+    /** Adds these subcommands to {@code backup}. */
     static CommandLine addTo(Object backup, Session session) {
         return new CommandLine(backup)
                 .addSubcommand(new Schedule(session))

@@ -36,7 +36,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar server}: the daemon, and the list of all servers. */
+/** {@code ashlar server}: runs a storage server. Its subcommands list, drain and remove servers. */
 @Command(
         name = "server",
         addMethodSubcommands = false,
@@ -270,7 +270,9 @@ final class ServerCommand implements Runnable {
                 masterKeys.map(MasterKeys::open).orElse(MasterKeys.NONE));
     }
 
-    /** Not picocli's to check: {@code server list} goes without. */
+    /**
+     * The daemon's options cannot be marked as required, because the subcommands do not take them.
+     */
     private static StorageException missing(String option) {
         return new StorageException(ErrorCode.INVALID, "a server needs " + option);
     }
@@ -292,7 +294,10 @@ final class ServerCommand implements Runnable {
         session.print(DoneReport.of("draining", server, stuck(server)));
     }
 
-    /** What keeps mirrors where they are; nothing if the group does not say: the drain goes on. */
+    /**
+     * Returns the problems that block a drain. A failed query returns none, because the drain has
+     * started anyway.
+     */
     private List<Problem> stuck(String server) {
         try {
             return servers().problems().stream()

@@ -15,7 +15,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar settings}: what an operator can set for the whole cluster. */
+/** {@code ashlar settings}: shows or changes the cluster-wide settings. */
 @Command(
         name = "settings",
         description =

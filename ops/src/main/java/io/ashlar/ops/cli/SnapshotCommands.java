@@ -41,7 +41,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar snapshot ...}. */
+/** {@code ashlar snapshot}: the subcommands for snapshots, their schedules and clones. */
 @Command(
         name = "snapshot",
         description =

@@ -13,11 +13,13 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 
-/** {@code ashlar status}: asks the group and, at the same time, each of its peers. */
+/** {@code ashlar status}: queries the metadata group and, in parallel, each of its peers. */
 @Command(name = "status", description = "Shows the state of the cluster.")
 final class StatusCommand implements Runnable {
 
-    /** For peers that have not answered when the group has; only a frozen one takes it. */
+    /**
+     * How long to wait for peers after the group has answered. Only a frozen peer uses all of it.
+     */
     private static final long PEER_TIMEOUT_MILLIS = 1_200;
 
     private final Session session;
@@ -45,7 +47,9 @@ final class StatusCommand implements Runnable {
                         status, peers.stream().map(peer -> report(peer, status.peers())).toList()));
     }
 
-    /** The group's answer names its peers as {@code id@host:port}. */
+    /**
+     * Reports a peer under its name from {@code names}, which have the form {@code id@host:port}.
+     */
     private static PeerReport report(PeerState peer, List<String> names) {
         String address = peer.address().toString();
         return new PeerReport(

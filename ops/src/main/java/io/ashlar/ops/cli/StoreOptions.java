@@ -32,7 +32,7 @@ final class StoreOptions {
         return key;
     }
 
-    /** Opens the store for some work. */
+    /** Opens the store, runs {@code work} and closes the store. */
     <R> R use(Consumer<String> warnings, Function<Backups, R> work) {
         Optional<BackupKey> secret = key.map(BackupKey::read);
         try (Backups backups = Backups.open(location, secret)) {

@@ -13,20 +13,23 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 
-/** The commands below {@code ashlar}. Describing them all to picocli takes a third of a second. */
+/**
+ * Builds only the subcommands that an invocation needs. Building picocli's model of all of them
+ * takes a third of a second.
+ */
 final class Subcommands {
-    /** Options of every command that are followed by a value. */
+    /** The global options that take a value. */
     private static final Set<String> COMMON = Set.of("--metadata", "--tls", "-o", "--output");
 
-    /** Commands that look at the others. */
+    /** The commands that need the whole command tree. */
     private static final Set<String> NEED_ALL = Set.of("config", "completion", "train");
 
-    /** A daemon's options that have a value. */
+    /** Matches the daemon options that take a value. */
     private static final Pattern VALUED = Pattern.compile("--(?!help|version)[a-z]");
 
     private Subcommands() {}
 
-    /** The one that the arguments name, if that is certain; else all, in the order of the help. */
+    /** Returns the subcommand that the arguments name or, if that is unclear, all in help order. */
     static List<Object> neededFor(
             String[] arguments,
             Session session,
@@ -72,7 +75,10 @@ final class Subcommands {
                 .orElseGet(() -> all.values().stream().map(Supplier::get).toList());
     }
 
-    /** One that is about to run starts sooner without the commands below it. */
+    /**
+     * Builds a daemon's command. If the daemon itself will run, its subcommands are omitted to save
+     * start-up time.
+     */
     private static CommandLine daemon(Object command, String[] arguments) {
         CommandLine daemon = new CommandLine(command);
         boolean runs =
@@ -84,7 +90,10 @@ final class Subcommands {
         return daemon;
     }
 
-    /** Whether there are options with their values, and nothing else. */
+    /**
+     * Returns whether the arguments from {@code first} on are only options with values, at least
+     * one.
+     */
     private static boolean onlyValuesFrom(int first, String[] arguments) {
         int at = first;
         while (at < arguments.length && VALUED.matcher(arguments[at]).lookingAt()) {

@@ -10,7 +10,10 @@ import io.ashlar.ops.report.TopReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code ashlar top}: from what servers say with their heartbeats, so nobody else is asked. */
+/**
+ * {@code ashlar top}: shows client I/O per volume. The figures come from server heartbeats, so it
+ * queries only the metadata group.
+ */
 @Command(
         name = "top",
         description = "Shows the current client I/O of each volume, the busiest first.")

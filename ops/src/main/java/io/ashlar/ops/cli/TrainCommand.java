@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 
 /**
- * {@code ashlar train}: runs every role, so that the JVM can write down (JEP 514) what it loaded
- * and linked. With that cache a metadata peer starts in half the time, and the first takeover of a
- * server, for which clients wait, loads no classes from jars.
+ * {@code ashlar train}: exercises a cluster so that the JVM records the loaded and linked classes
+ * in an AOT cache (JEP 514). With the cache, a metadata peer starts in half the time, and a
+ * server's first takeover, which stalls clients, loads no classes from jars.
  */
 @Command(
         name = "train",
@@ -96,7 +96,10 @@ final class TrainCommand implements Runnable {
         return Answers.retryWhileUnavailable(() -> session.ask(query, expected));
     }
 
-    /** Clients at the coordinator and elsewhere, while the volume goes from server to server. */
+    /**
+     * Runs I/O both at the coordinator and forwarded, while the volume is handed from server to
+     * server.
+     */
     private void serve(EmbeddedCluster cluster) {
         try (PlainClient first = PlainClient.attach(cluster.nbd().getFirst(), VOLUME);
                 PlainClient last = PlainClient.attach(cluster.nbd().getLast(), VOLUME)) {
@@ -108,7 +111,10 @@ final class TrainCommand implements Runnable {
         }
     }
 
-    /** On a machine too slow for it the volume goes elsewhere, which is as good a training. */
+    /**
+     * Tolerates a failed handover. On a slow machine the volume may move to another server, which
+     * trains the same code.
+     */
     private void handOver(ServerId to) {
         try {
             session.print(

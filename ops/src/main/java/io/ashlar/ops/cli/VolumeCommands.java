@@ -52,7 +52,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar volume ...}. */
+/** {@code ashlar volume}: the subcommands for volumes. */
 @Command(name = "volume", description = "Creates, lists, changes and deletes volumes.")
 final class VolumeCommands {
 
@@ -170,7 +170,7 @@ final class VolumeCommands {
         return session.show(json.end(Optional.of(next).filter(name -> !name.isEmpty())));
     }
 
-    /** Prints what is there while the rest is asked for. */
+    /** Prints each page of volumes as it arrives. */
     private String stream(MetadataClient metadata, VolumeSelection wanted) {
         VolumesReport.Listing listing = new VolumesReport.Listing();
         return Answers.volumePages(metadata)

@@ -2,18 +2,13 @@ package io.ashlar.ops.cli;
 
 import io.ashlar.common.config.ByteSize;
 
-/**
- * A volume that is to be there: {@code NAME:SIZE}.
- *
- * @param name of the volume
- * @param size if it has to be made
- */
+/** A volume that {@code ashlar dev} creates if it does not exist, given as {@code NAME:SIZE}. */
 record VolumeSpec(String name, ByteSize size) {
 
     /**
      * Parses {@code NAME:SIZE}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException if the text is malformed
      */
     static VolumeSpec parse(String text) {
         int colon = text.indexOf(':');
@@ -21,7 +16,6 @@ record VolumeSpec(String name, ByteSize size) {
             throw new IllegalArgumentException(
                     "'" + text + "' is not NAME:SIZE, for example demo:2GiB");
         }
-        return new VolumeSpec(
-                text.substring(0, colon), ByteSize.parse(text.substring(colon + 1)));
+        return new VolumeSpec(text.substring(0, colon), ByteSize.parse(text.substring(colon + 1)));
     }
 }

@@ -1,7 +1,10 @@
 /**
- * The command {@code ashlar}. A command is a method that asks the metadata group and returns a
- * report; {@link io.ashlar.ops.cli.Session} prints it. Exit codes: 0 done, 1 refused or failed, 2
- * wrong usage. An error is one line that names the thing and the remedy.
+ * The {@code ashlar} command line, built on picocli. A command parses its options, queries the
+ * metadata group or calls a use case in {@code io.ashlar.ops.action}, and passes the resulting
+ * report to {@link io.ashlar.ops.cli.session.Session} for printing.
+ *
+ * <p>The exit code is 0 for success, 1 for a refusal or failure, and 2 for wrong usage. An error is
+ * one line that names the object and the remedy.
  */
 @NullMarked
 package io.ashlar.ops.cli;

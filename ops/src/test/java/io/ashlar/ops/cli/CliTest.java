@@ -38,7 +38,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The command line over a metadata group of one in memory. */
+/** Tests the command line against an in-memory metadata group. */
 class CliTest {
 
     private static final long GIB = 1L << 30;

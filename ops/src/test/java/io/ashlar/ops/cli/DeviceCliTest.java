@@ -43,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ashlar device} on devices that two extents of a volume were written to. */
+/** Tests {@code ashlar device} on devices that hold two extents of a volume. */
 class DeviceCliTest {
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
@@ -56,7 +56,9 @@ class DeviceCliTest {
     private String out = "";
     private String err = "";
 
-    /** Extents 0 and 2 of three; a block at each end of both is written, some are trimmed. */
+    /**
+     * Creates extents 0 and 2 of three, writes a block at each end of both, and trims some blocks.
+     */
     @BeforeEach
     void fill() throws IOException {
         device = Files.createDirectory(scratch.resolve("device"));
@@ -140,7 +142,7 @@ class DeviceCliTest {
         return new ObjectMapper().readTree(out);
     }
 
-    /** Refused in one line that says each of {@code parts}. */
+    /** Asserts that the command fails with one line that contains all {@code parts}. */
     private void refused(String[] words, String... parts) {
         assertEquals(1, run(words), () -> out);
         assertEquals(1, err.lines().count(), err);
@@ -311,7 +313,7 @@ class DeviceCliTest {
         Files.write(file, change.apply(Files.readAllBytes(file)));
     }
 
-    /** Turns a bit over in the newest bytes of a block of the volume. */
+    /** Flips a bit in the newest version of a block. */
     private void damageBlock(int block) throws IOException {
         Path log = device.resolve("log");
         byte[] bytes = Files.readAllBytes(log);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A machine was installed anew, and its data disk was kept. */
+/** Tests {@code device adopt} after a machine was reinstalled and its data disk was kept. */
 class DeviceReturnTest {
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));

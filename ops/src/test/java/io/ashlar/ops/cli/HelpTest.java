@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
 
-/** Reads the help of every command. */
+/** Checks the help text of every command. */
 class HelpTest {
 
     private static Stream<CommandLine> withSubcommands(CommandLine command) {

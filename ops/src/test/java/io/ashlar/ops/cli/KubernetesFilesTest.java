@@ -18,7 +18,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** The files for Kubernetes are what they say, and start the driver with options that it has. */
+/** Checks that the Kubernetes manifests use the driver's real name and options. */
 class KubernetesFilesTest {
 
     private static final Path FILES = Path.of("kubernetes");
@@ -36,7 +36,7 @@ class KubernetesFilesTest {
         return all;
     }
 
-    /** All maps with a container's name and image, wherever they are. */
+    /** Finds all container definitions, at any depth. */
     private static Stream<Map<?, ?>> containers(Object part) {
         return switch (part) {
             case Map<?, ?> map when map.containsKey("image") -> Stream.of(map);

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** With which options and jars {@code bin/ashlar} starts a JVM; this one only prints them. */
+/**
+ * Tests the options and jars that {@code bin/ashlar} passes to the JVM, using a fake {@code java}.
+ */
 class LauncherTest {
 
     private static final Path LAUNCHER = Path.of("bin", "ashlar");
@@ -51,7 +53,7 @@ class LauncherTest {
                                 "ASHLAR_BUILD", "never",
                                 "ASHLAR_JAVA_OPTS", "-Dfor=all",
                                 "ASHLAR_DAEMON_JAVA_OPTS", "-Dfor=daemons -Xmx1g"));
-        builder.environment().remove("HOME"); // as in a unit of systemd without User=
+        builder.environment().remove("HOME"); // as in a systemd unit without User=
         builder.environment().put("TMPDIR", scratch.toString());
         Process process = builder.start();
         List<String> lines = process.inputReader().readAllLines();
@@ -59,7 +61,7 @@ class LauncherTest {
         return lines;
     }
 
-    /** The words that lead to each command that there is, the root's own left out. */
+    /** Returns the words that name each subcommand, recursively. */
     private static List<List<String>> commands(CommandLine parent, List<String> path) {
         List<List<String>> all = new ArrayList<>();
         parent.getSubcommands()
@@ -116,7 +118,7 @@ class LauncherTest {
         }
     }
 
-    /** They hold the list of all that changed, which may be long. */
+    /** They keep the list of all changed ranges in memory. */
     @Test
     void commandsThatCompareSnapshotsGetALargerHeap() throws Exception {
         Path launcher = install(scratch.resolve("bin"));
@@ -128,7 +130,7 @@ class LauncherTest {
         }
     }
 
-    /** More names than a pipe holds: what reads the first must not end the launcher. */
+    /** The list of jars exceeds a pipe's buffer, and SIGPIPE must not end the launcher. */
     @Test
     void startsWithManyJarsInALongPath() throws Exception {
         Path launcher = install(scratch.resolve("bin"));

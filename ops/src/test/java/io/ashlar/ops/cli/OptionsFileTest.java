@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Options of daemons in files. */
+/** Tests the daemons' configuration files. */
 class OptionsFileTest {
 
     private static final String SERVER =

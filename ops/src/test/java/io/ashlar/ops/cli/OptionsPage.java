@@ -19,7 +19,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** What {@code ops/docs/options.md} has to say, made from the commands themselves. */
+/**
+ * Generates {@code ops/docs/options.md} from the picocli model and the launcher's header comment.
+ */
 final class OptionsPage {
 
     private static final String HEAD =
@@ -38,11 +40,11 @@ final class OptionsPage {
 
             """;
 
-    /** A default that the description names itself, in brackets at its end. */
+    /** Matches a description that ends with its default in parentheses. */
     private static final Pattern NAMED_DEFAULT =
             Pattern.compile("(.*?) \\(default: ([^()]+)\\)\\.");
 
-    /** A variable in the head of the launcher. */
+    /** Matches an environment variable in the launcher's header comment. */
     private static final Pattern VARIABLE = Pattern.compile("#   ([A-Z0-9_]{4,}) +(.*)");
 
     private final StringBuilder page = new StringBuilder(HEAD);
@@ -58,7 +60,7 @@ final class OptionsPage {
         return page.page.toString();
     }
 
-    /** The command line as it is, with its texts as they were written. */
+    /** Returns the whole command tree, without variable interpolation in its descriptions. */
     static CommandLine ashlar() {
         PrintWriter nowhere = new PrintWriter(new StringWriter());
         return Ashlar.commandLine(
@@ -86,7 +88,7 @@ final class OptionsPage {
         }
     }
 
-    /** What is not the same for every command. */
+    /** Returns whether an option is visible and specific to its command. */
     private static boolean own(OptionSpec option) {
         return !option.hidden()
                 && !option.inherited()
@@ -116,7 +118,7 @@ final class OptionsPage {
         }
     }
 
-    /** The names of the options for help and version have a variable around them. */
+    /** Strips the picocli variable that wraps the names of the help and version options. */
     private static String names(OptionSpec option) {
         return String.join("`, `", option.names()).replaceAll("\\$\\{[^:]*:-([^}]*)}", "$1");
     }

@@ -26,14 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands for backup schedules, and what others show of them. */
+/** Tests the backup schedule commands, and how other commands show schedules. */
 class ScheduledBackupCliTest implements MetadataClient {
     private final TestCatalog catalog = new TestCatalog();
 
-    /** How the runner ends a run that a command has requested. */
+    /** The failure that the fake runner reports for a requested run; empty for success. */
     private String failure = "";
 
-    /** With which the group refuses commands, and the list of jobs. */
+    /** The error with which the fake group refuses commands and job queries. */
     private Optional<ErrorCode> refusal = Optional.empty();
 
     private String out = "";

@@ -39,7 +39,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The commands for snapshots over a metadata group of one, whose volumes have a coordinator. */
+/** Tests the snapshot commands against an in-memory metadata group with simulated coordinators. */
 class SnapshotCliTest implements MetadataClient {
 
     private static final ServerId SERVER = new ServerId("server-1");
@@ -78,11 +78,11 @@ class SnapshotCliTest implements MetadataClient {
         if (heard) {
             catalog.ask(new Query.Heartbeat(SERVER, 7, ABLE));
         }
-        heard = true; // a new leader hears from the server before it is asked again
+        heard = true; // the server's heartbeat reaches the new leader before the retry
         return catalog.submit(command);
     }
 
-    /** Before somebody looks, the coordinators have done their work. */
+    /** Runs the simulated coordinators before each query. */
     @Override
     public Answer ask(Query query) {
         if (query instanceof Query.ReadVolume(var id)
@@ -105,7 +105,7 @@ class SnapshotCliTest implements MetadataClient {
         return ((Answer.Volume) catalog.ask(new Query.ReadVolume(id))).view();
     }
 
-    /** If all their volumes have a coordinator. */
+    /** Takes a group's snapshots if all their volumes have a coordinator. */
     private void takeTogether(SnapshotId group) {
         Query query = new Query.AwaitSnapshots(group, SnapshotGroup.Stage.CUT);
         List<SnapshotRow> rows = ((Answer.Snapshots) catalog.ask(query)).snapshots();
@@ -234,7 +234,9 @@ class SnapshotCliTest implements MetadataClient {
 
     @Test
     void waitsUntilANewLeaderKnowsItsServers() {
-        catalog.ask(new Query.Heartbeat(SERVER, 6, ABLE)); // the word of another process counts not
+        catalog.ask(
+                new Query.Heartbeat(
+                        SERVER, 6, ABLE)); // a heartbeat from another process does not count
         heard = false;
         assertEquals(0, run("snapshot", "create", "data@a"), () -> err);
     }

@@ -64,7 +64,7 @@ class SubcommandsTest {
         assertEquals(has, server.getSubcommands().containsKey("list"));
     }
 
-    /** Else the word behind one would not be taken for a command. */
+    /** {@code Subcommands} relies on this to tell an option's value from a subcommand. */
     @ParameterizedTest
     @ValueSource(strings = {"server", "metadata"})
     void eachOptionOfADaemonHasOneValue(String daemon) {

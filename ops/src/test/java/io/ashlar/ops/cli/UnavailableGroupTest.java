@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Questions to a group that cannot answer. */
+/** Tests commands against a metadata group that cannot answer. */
 class UnavailableGroupTest {
 
-    /** Has no timeout: a command that ends has ended because of the peer survey. */
+    /** Never answers or times out, so only the probe of the peers can end a command. */
     private record HangingClient() implements MetadataClient {
 
         @Override
@@ -57,7 +57,9 @@ class UnavailableGroupTest {
         askFrozen(command);
     }
 
-    /** It is in the frozen one's socket, and may be done when that goes on. */
+    /**
+     * The command is in the frozen peer's socket buffer, and may be applied when the peer resumes.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -90,7 +92,7 @@ class UnavailableGroupTest {
         }
     }
 
-    /** The one line that it ends with. */
+    /** Runs a command that must fail, and returns its one line of output. */
     private static String ask(String command, HostPort peer) {
         StringWriter output = new StringWriter();
         int code =

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** {@code --config FILE}, of every command that runs for long. */
+/** The {@code --config FILE} option of long-running commands. */
 public final class ConfigOption {
 
     public static final String NAME = "--config";
 
-    /** Read before all others are: see {@link OptionsFile#expand}. */
+    /** Does nothing, because {@link OptionsFile#expand} has read the file before parsing. */
     @Option(
             names = NAME,
             paramLabel = "FILE",
@@ -19,7 +19,7 @@ public final class ConfigOption {
                             + "the command line take precedence.")
     void file(Path ignored) {}
 
-    /** The file that the arguments of a command name. */
+    /** Finds this option's value in unparsed arguments. */
     static Optional<Path> in(List<String> arguments) {
         for (int i = 0; i < arguments.size(); i++) {
             String word = arguments.get(i);

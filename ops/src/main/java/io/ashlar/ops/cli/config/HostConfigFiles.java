@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What the daemons and the command line of one machine need to know of the cluster.
+ * Generates the configuration files of one machine, for {@code ashlar config init}.
  *
- * @param address where the others reach this machine
- * @param peers the machines with a metadata peer
- * @param name of the server; needed where this machine is none of them
- * @param devices directories for blocks; none for one beside the server's own files
+ * @param address the address at which other machines reach this one
+ * @param peers the machines that run a metadata peer
+ * @param name the server's name; required if this machine is not in {@code peers}
+ * @param devices the device directories; if empty, the server stores data in its own directory
  * @param tls the directory of the certificates
  */
 public record HostConfigFiles(
@@ -37,7 +37,7 @@ public record HostConfigFiles(
     private static final int NBD_PORT = 10809;
     private static final Path DATA = Path.of("/var/lib/ashlar");
 
-    /** Writes those that this machine needs; none that exists is changed. */
+    /** Writes the files and returns their paths. If any of them exists, it writes none. */
     public List<Path> write(Path directory) {
         Map<Path, List<String>> files = new LinkedHashMap<>();
         int peerNumber = peers.indexOf(address) + 1;

@@ -21,9 +21,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Options of a command as lines of a file, {@code NAME = VALUE}, with the names that they have on
- * the command line. What {@code #} begins is a comment. An option that may be given several times
- * may have several lines.
+ * A configuration file with one {@code NAME = VALUE} per line, where NAME is a command-line option
+ * without its dashes. {@code #} starts a comment. A repeatable option may have several lines.
  */
 public record OptionsFile(TextFile file, List<Line> lines) {
 
@@ -31,11 +30,11 @@ public record OptionsFile(TextFile file, List<Line> lines) {
     private static final int MAX_EDIT_DISTANCE = 2;
 
     /**
-     * An option.
+     * One option in the file.
      *
-     * @param number of the line, from 1
-     * @param name without dashes, in small letters
-     * @param value without quotes around it
+     * @param number the line number, starting at 1
+     * @param name in lower case, without leading dashes
+     * @param value without enclosing quotes
      */
     public record Line(int number, String name, String value) {
 
@@ -47,7 +46,7 @@ public record OptionsFile(TextFile file, List<Line> lines) {
     /**
      * Reads a file.
      *
-     * @throws StorageException {@code INVALID} naming the line that has another form
+     * @throws StorageException {@code INVALID} naming the first malformed line
      */
     public static OptionsFile read(Path path) {
         TextFile file = TextFile.read(path);
@@ -74,20 +73,20 @@ public record OptionsFile(TextFile file, List<Line> lines) {
         return new Line(number, name.toLowerCase(Locale.ROOT).replace('_', '-'), value);
     }
 
-    /** A command that there is. */
+    /** Returns the model of a subcommand, which must exist. */
     public static CommandSpec command(CommandLine root, String name) {
         return Objects.requireNonNull(root.getSubcommands().get(name)).getCommandSpec();
     }
 
-    /** The value of an option, if the file has it. */
+    /** Returns the first value of an option in the file. */
     public Optional<String> value(String name) {
         return lines.stream().filter(line -> line.name.equals(name)).map(Line::value).findFirst();
     }
 
     /**
-     * What is wrong with the file as options of a command, one line of text for each mistake.
+     * Validates the file as options of {@code command}, and returns one message per invalid line.
      *
-     * @param root the whole command line, whose parsers tell
+     * @param root the command tree, whose parsers check the values
      */
     public List<String> mistakes(CommandLine root, String command) {
         CommandSpec spec = command(root, command);
@@ -113,7 +112,10 @@ public record OptionsFile(TextFile file, List<Line> lines) {
         return Optional.ofNullable(spec.findOption("--" + name)).filter(OptionsFile::allowedInFile);
     }
 
-    /** Whether an option may stand in a file: not those that print something and end. */
+    /**
+     * Returns whether a file may set this option. Help, version, output format and config are
+     * excluded.
+     */
     public static boolean allowedInFile(OptionSpec option) {
         return !option.usageHelp()
                 && !option.versionHelp()
@@ -135,7 +137,7 @@ public record OptionsFile(TextFile file, List<Line> lines) {
                         .orElse("; see '" + spec.qualifiedName() + " --help'");
     }
 
-    /** Single letters to add, leave out or change (Levenshtein). */
+    /** Returns the Levenshtein distance. */
     private static int distance(String from, String to) {
         int[] row = new int[to.length() + 1];
         Arrays.setAll(row, i -> i);
@@ -156,17 +158,17 @@ public record OptionsFile(TextFile file, List<Line> lines) {
             root.parseArgs(command, line.argument());
             return Optional.empty();
         } catch (MissingParameterException e) {
-            return Optional.empty(); // others are missing; this one was understood before that
+            return Optional.empty(); // this value was accepted; only other options are missing
         } catch (ParameterException e) {
             return Optional.of("has a wrong value: " + e.getMessage());
         }
     }
 
     /**
-     * The arguments of a command with those of the file that it names by {@code --config}; what is
-     * given there wins.
+     * Adds the options from the {@code --config} file to the arguments. An option that is already
+     * among the arguments takes precedence.
      *
-     * @throws StorageException {@code INVALID} naming the first mistake
+     * @throws StorageException {@code INVALID} naming the first invalid line
      */
     public static String[] expand(CommandLine root, String... arguments) {
         List<String> given = List.of(arguments);

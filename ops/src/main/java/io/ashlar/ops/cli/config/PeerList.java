@@ -3,15 +3,15 @@ package io.ashlar.ops.cli.config;
 import io.ashlar.metadata.raft.PeerAddress;
 
 /**
- * The peers of a metadata group as {@code --peers} has them: a mistake is told where it stands, in
- * a file as well.
+ * The validated text of {@code --peers}. Validating it during option parsing lets an error name the
+ * line of a configuration file.
  */
 public record PeerList(String text) {
 
     /**
-     * Checks a list.
+     * Validates a list of {@code ID@HOST:PORT}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException if it is malformed
      */
     public static PeerList parse(String text) {
         PeerAddress.parseList(text);

@@ -10,7 +10,7 @@ import io.ashlar.ops.report.DeviceInspection;
 import io.ashlar.ops.report.VerifyReport;
 import java.util.List;
 
-/** What an inspector found, as commands print it. */
+/** Converts the results of a device inspection into reports. */
 public final class DeviceReports {
 
     private DeviceReports() {}

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A disk image in a file.
+ * A disk image, as inspected by qemu-img.
  *
- * @param file absolute; a relative name with a colon means another place to qemu-img
- * @param format as qemu-img names it
- * @param bytes what the disk in it has
+ * @param file an absolute path, because qemu-img reads a relative name with a colon as a protocol
+ * @param format qemu-img's name for the format
+ * @param bytes the virtual disk's size
  */
 record DiskImage(Path file, String format, long bytes) {
 
@@ -33,19 +33,19 @@ record DiskImage(Path file, String format, long bytes) {
     /** An exit code of {@code qemu-img check}. */
     private static final int CHECK_FOUND_CORRUPTION = 2;
 
-    /** What qemu-img reaches without a file, as {@code rbd:pool/image}. */
+    /** qemu-img's protocol prefixes, as in {@code rbd:pool/image}. */
     private static final Set<String> PROTOCOLS =
             Set.of("rbd", "nbd", "nfs", "ssh", "iscsi", "gluster", "json");
 
-    /** A fixed VHD is a raw image with a footer; qemu-img looks only at the start. */
+    /** A fixed VHD is a raw image with this footer, which qemu-img's format detection misses. */
     private static final String VHD_FOOTER = "conectix";
 
     private static final int VHD_FOOTER_BYTES = 512;
 
-    /** A VHD ends with a whole cylinder, and so may be larger than the disk that it was made of. */
+    /** A VHD is padded to whole cylinders, so it may be larger than its source disk. */
     private static final long VHD_CYLINDER = 16 * 255 * 512;
 
-    /** How files begin that hold an image in a form that no disk has. */
+    /** The magic numbers of compressed files and archives. */
     private static final Map<String, String> COMPRESSION_MAGIC =
             Map.of(
                     "1f8b08", "gzip",
@@ -56,11 +56,12 @@ record DiskImage(Path file, String format, long bytes) {
                     "377abcaf271c", "7z");
 
     /**
-     * Looks at an image.
+     * Inspects an image.
      *
-     * @param givenFormat its format; else the one that fits, and raw only if no other does
-     * @throws StorageException {@code INVALID} if nobody told the format and the file is packed, or
-     *     would have other files read: the content of a disk may look like such an image
+     * @param givenFormat if empty, the format is detected, with raw as the fallback
+     * @throws StorageException {@code INVALID} if no format is given and the file is compressed or
+     *     refers to other files. A guest can write such a header to a raw disk to get a host file
+     *     read.
      */
     static DiskImage of(Tool qemuImg, Path name, Optional<String> givenFormat) {
         Path file = located(name);
@@ -92,7 +93,10 @@ record DiskImage(Path file, String format, long bytes) {
         return as(RAW, file, info);
     }
 
-    /** As qemu-img is to be told: a file, unless there is none and the name means another place. */
+    /**
+     * Returns the name to pass to qemu-img: an absolute path, unless the name has a protocol prefix
+     * and no such file exists.
+     */
     static Path located(Path name) {
         boolean remote =
                 PROTOCOLS.contains(name.toString().split(":", 2)[0])
@@ -106,8 +110,8 @@ record DiskImage(Path file, String format, long bytes) {
     }
 
     /**
-     * Whether a disk of so many bytes can hold it: what a VHD has beyond, to fill its last
-     * cylinder, is no content.
+     * Returns whether the image fits in {@code capacity} bytes. Zero padding in a VHD's last
+     * cylinder does not count.
      */
     boolean fits(Tool qemuImg, long capacity) {
         long excess = bytes - capacity;
@@ -140,7 +144,10 @@ record DiskImage(Path file, String format, long bytes) {
                 "driver=null-co,size=" + Math.ceilDiv(bytes, SECTOR) * SECTOR);
     }
 
-    /** Names its first so many bytes, or all if it has fewer, as a source for {@code convert}. */
+    /**
+     * Returns the source arguments for {@code qemu-img convert} that read at most {@code capacity}
+     * bytes.
+     */
     List<String> upTo(long capacity) {
         return bytes <= capacity
                 ? List.of("-f", format, file.toString())
@@ -164,7 +171,7 @@ record DiskImage(Path file, String format, long bytes) {
         info.findValuesAsText("full-backing-filename").forEach(others::add);
         info.findValuesAsText("data-file").forEach(others::add);
         for (JsonNode extent : info.at("/format-specific/data/extents")) {
-            // A disk of several files keeps them together.
+            // The parts of a multi-file image are accepted only from the same directory.
             Path part = file.resolveSibling(extent.path("filename").asText()).normalize();
             if (!file.resolveSibling("").normalize().equals(part.getParent())) {
                 others.add(part.toString());
@@ -191,7 +198,7 @@ record DiskImage(Path file, String format, long bytes) {
                 .findFirst();
     }
 
-    /** So many bytes, or fewer; from the end if {@code at} is negative. */
+    /** Reads up to {@code count} bytes. A negative {@code at} counts from the end of the file. */
     private static byte[] bytes(Path file, long at, int count) {
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             in.seek(Math.max(0, at < 0 ? in.length() + at : at));

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A file that takes the place of an earlier one once it is whole. Until then it lies in a directory
- * beside it, under its own name, which some formats note.
+ * Replaces an image file atomically. The new image is written in a temporary directory beside the
+ * old one, under its final name, because some formats record their file name.
  */
 final class ImageReplacement {
 
@@ -30,11 +30,12 @@ final class ImageReplacement {
     }
 
     /**
-     * Has an image written.
+     * Writes an image. An existing regular file is replaced atomically if a file with the same
+     * owner and mode can be created beside it. Any other target, such as a block device, is written
+     * in place.
      *
-     * @param target as qemu-img is told it: a file that is there is replaced, or filled as it is if
-     *     none like it can be made beside it. All else, such as a block device, is written to
-     * @param writer writes to the path that it is given
+     * @param target the name to pass to qemu-img
+     * @param writer writes the image to the path that it receives
      */
     static void write(Path target, Consumer<Path> writer) {
         Optional<ImageReplacement> staged = Optional.empty();
@@ -53,7 +54,10 @@ final class ImageReplacement {
         }
     }
 
-    /** With the same owner and permissions. */
+    /**
+     * Creates the temporary file with the destination's owner and mode, or returns empty if it
+     * cannot.
+     */
     private static Optional<ImageReplacement> staged(Path destination) throws IOException {
         Path directory;
         try {

@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Copies images into and out of volumes: qemu-img reads and writes them, over NBD. */
+/** Imports and exports disk images by running qemu-img against a volume's NBD export. */
 public final class ImageTransfer {
 
     private static final Tool QEMU_IMG = new Tool("qemu-img", "qemu-utils").endingWithUs();
 
-    /** Requests under way at once. */
+    /** The number of requests in flight. */
     private static final String DEPTH = "16";
 
     private final VolumeView view;
@@ -32,9 +32,10 @@ public final class ImageTransfer {
     private final Supplier<Progress> newProgress;
 
     /**
-     * Of one volume.
+     * Prepares a transfer to or from one volume.
      *
-     * @param servers to choose from: the one that serves the volume, else any that is alive
+     * @param servers the cluster's servers; the volume's coordinator is preferred, then any live
+     *     one
      * @param newProgress creates the progress display of each copy
      */
     public ImageTransfer(VolumeView view, List<ServerRow> servers, Supplier<Progress> newProgress) {
@@ -44,7 +45,7 @@ public final class ImageTransfer {
     }
 
     /**
-     * Where a client attaches the volume.
+     * Returns the volume's NBD URI.
      *
      * @throws StorageException {@code UNAVAILABLE} if no server is alive
      */
@@ -53,9 +54,9 @@ public final class ImageTransfer {
     }
 
     /**
-     * Writes an image to the volume, from its start; what the volume has beyond it stays.
+     * Writes an image to the start of the volume, and leaves the rest of the volume unchanged.
      *
-     * @param givenFormat the image's format; else it is looked for
+     * @param givenFormat the image's format; detected if empty
      */
     public TransferReport importFrom(
             Path file,
@@ -90,7 +91,10 @@ public final class ImageTransfer {
         return report("imported", file, image.format(), bytes, startNanos, saved);
     }
 
-    /** Writes the volume to an image; an earlier one stays until that is whole. */
+    /**
+     * Writes the volume to an image. An existing file is replaced only when the new one is
+     * complete.
+     */
     public TransferReport exportTo(Path file, String format) {
         long startNanos = System.nanoTime();
         long bytes = view.volume().sizeBytes();

@@ -18,10 +18,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds to an image the blocks that a clone inherits, from the devices that have its origins. */
+/**
+ * Adds the blocks that a clone inherits to an exported image, by following the chain of parent
+ * snapshots across the given devices.
+ */
 final class InheritedExport {
 
-    /** A mirror that has a snapshot. */
+    /** A mirror that holds a parent snapshot, and the snapshot point in that mirror. */
     private record Source(DeviceInspector device, StoredMirror mirror, Cut cut) {}
 
     private final List<DeviceInspector> devices;
@@ -36,7 +39,10 @@ final class InheritedExport {
         this.devices = devices;
     }
 
-    /** The parameters are those of {@link DeviceInspector#export}. */
+    /**
+     * Writes the inherited blocks of one mirror. The parameters match {@link
+     * DeviceInspector#export}.
+     */
     void add(
             StoredMirror clone,
             FileChannel image,
@@ -47,7 +53,7 @@ final class InheritedExport {
             throws IOException {
         BlockSet wanted = devices.getFirst().unwritten(clone.id());
         MirrorLabel label = clone.label();
-        long snapshot = Long.MAX_VALUE; // the volume itself
+        long snapshot = Long.MAX_VALUE; // start with the live volume
         while (!wanted.isEmpty()) {
             if (label.lineage().isEmpty()) {
                 unknown = true;
@@ -89,9 +95,9 @@ final class InheritedExport {
     }
 
     /**
-     * A mirror that left the in-sync set while the snapshot was being taken may have an abandoned
-     * attempt, with older content. If the label does not say which attempt counts, the latest is
-     * used.
+     * Chooses the mirror to read a parent snapshot from. A mirror that left the in-sync set while
+     * the snapshot was being taken may hold an abandoned attempt, with older content. If the label
+     * does not say which attempt counts, the latest is used.
      */
     private Optional<Source> source(Origin origin, MirrorLabel clone, Lineage lineage) {
         List<Source> attempts = attempts(origin, clone);
@@ -133,12 +139,15 @@ final class InheritedExport {
         return missing;
     }
 
-    /** Whether blocks were left as zeros on the word of a label that has no lineage. */
+    /**
+     * Whether unwritten blocks were left as zeros because an old label does not say if the volume
+     * is a clone.
+     */
     boolean unknown() {
         return unknown;
     }
 
-    /** Whether blocks came from a cut that may be an abandoned attempt at the snapshot. */
+    /** Whether blocks came from a snapshot point that may be an abandoned attempt. */
     boolean unverified() {
         return unverified;
     }

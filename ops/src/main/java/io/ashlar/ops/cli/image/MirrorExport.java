@@ -27,10 +27,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Takes mirrors off a device into one image file. */
+/** Exports mirrors from an offline device to a sparse raw image, and decrypts them if necessary. */
 public final class MirrorExport {
 
-    /** Of extents, unless a volume was made with another. */
     private static final ByteSize DEFAULT_EXTENT_SIZE = new ByteSize(VolumePolicy.DEFAULT_EXTENT);
 
     private final DeviceInspector inspector;
@@ -41,9 +40,11 @@ public final class MirrorExport {
     private final MasterKeys keys;
 
     /**
-     * With {@code add} the image may exist already and keeps what is in it.
+     * Prepares an export. With {@code add}, the image may already exist and keeps its other
+     * content.
      *
-     * @param devices the one to export from, then others that may have the origin of a clone
+     * @param devices the device to export from, followed by any that may hold a clone's parent
+     *     snapshots
      */
     public MirrorExport(List<DeviceInspector> devices, Path image, boolean add, MasterKeys keys) {
         this.inspector = devices.getFirst();
@@ -62,7 +63,7 @@ public final class MirrorExport {
                 ErrorCode.INVALID, "name what to export: either --mirror ID or --volume NAME");
     }
 
-    /** One mirror: the image is its extent. */
+    /** Exports one mirror to an image of its extent's size. */
     public ExportReport mirror(long id, Optional<ByteSize> extentSize) {
         StoredMirror mirror =
                 mirrors.stream()
@@ -73,13 +74,15 @@ public final class MirrorExport {
                                         ErrorCode.NOT_FOUND,
                                         "no mirror " + id + " on this device; " + present()));
         long bytes = mirror.label().extentBlocks() << Blocks.SHIFT;
-        // What is encrypted depends on where it is in the volume.
+        // The encryption of a block depends on its offset in the volume.
         long volumeOffset =
                 mirror.label().key().isPresent() ? part(mirror, extentSize).volumeOffset : 0;
         return write(List.of(new Part(mirror, 0, volumeOffset)), bytes, List.of(), behind(mirror));
     }
 
-    /** All of a volume that is here: the image is the volume, with gaps where extents are not. */
+    /**
+     * Exports a volume's mirrors to an image of the volume's size, with holes for missing extents.
+     */
     public ExportReport volume(String name, Optional<ByteSize> extentSize) {
         List<StoredMirror> here =
                 mirrors.stream().filter(m -> m.label().volumeName().equals(name)).toList();
@@ -96,7 +99,7 @@ public final class MirrorExport {
                             + "': export by --mirror; "
                             + present());
         }
-        // A volume may have grown: who was not there when its last epoch began does not know.
+        // A mirror that was absent when the volume grew still has the old size in its label.
         long volumeBytes =
                 here.stream().mapToLong(m -> m.label().volumeBytes()).max().orElseThrow();
         boolean behind =
@@ -162,10 +165,10 @@ public final class MirrorExport {
     }
 
     /**
-     * A mirror that is to be exported.
+     * A mirror to export.
      *
-     * @param at which byte of the image it begins
-     * @param volumeOffset at which byte of the volume
+     * @param at its byte offset in the image
+     * @param volumeOffset its byte offset in the volume
      */
     private record Part(StoredMirror mirror, long at, long volumeOffset) {
 
@@ -215,7 +218,7 @@ public final class MirrorExport {
                 inherited.unverified());
     }
 
-    /** Whether others may hold newer acknowledged writes, as far as this device knows. */
+    /** Whether other mirrors may hold newer acknowledged writes, as far as this device knows. */
     static boolean behind(StoredMirror mirror) {
         return mirror.standing().suspect()
                 || !mirror.stale().isEmpty()

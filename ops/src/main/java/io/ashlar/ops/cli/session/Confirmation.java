@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Asks whoever sits at the terminal before something is done that cannot be undone. Scripts are not
- * asked: they mean what they say.
+ * Asks for confirmation before an irreversible operation. Without a terminal, it confirms without
+ * asking.
  *
- * @param prompt answers a line with a line; empty if nobody is there
+ * @param prompt shows a question and returns the reply; empty if there is no terminal
  */
 public record Confirmation(Optional<UnaryOperator<String>> prompt) {
 
-    /** To the terminal that this process was started on, if any. */
+    /** Returns a confirmation that prompts on this process's terminal, if it has one. */
     public static Confirmation onTerminal() {
         return new Confirmation(
                 Optional.ofNullable(System.console())
@@ -25,7 +25,7 @@ public record Confirmation(Optional<UnaryOperator<String>> prompt) {
                                 }));
     }
 
-    /** Whether to go on; anything but "y" or "yes" means no. */
+    /** Returns whether to proceed. Any reply other than "y" or "yes" declines. */
     public boolean confirm(String text) {
         return prompt.map(ask -> ask.apply(text + " [y/N] ").strip().toLowerCase(Locale.ROOT))
                 .map(answer -> answer.equals("y") || answer.equals("yes"))

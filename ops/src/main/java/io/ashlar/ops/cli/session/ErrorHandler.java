@@ -10,7 +10,7 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Turns what a command threw into one line and an exit code. */
+/** Turns a command's exception into a one-line or JSON error message and an exit code. */
 public final class ErrorHandler implements IExecutionExceptionHandler, IParameterExceptionHandler {
 
     private static final Pattern JSON =
@@ -55,7 +55,9 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
         return CommandLine.ExitCode.USAGE;
     }
 
-    /** The parser may have stopped before it came to that option. */
+    /**
+     * Also searches the raw arguments, because parsing may have failed before the output option.
+     */
     private boolean wantsJson(String... args) {
         return session.format() == OutputFormat.JSON || JSON.matcher(String.join(" ", args)).find();
     }

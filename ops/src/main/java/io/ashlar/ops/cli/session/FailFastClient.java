@@ -9,8 +9,9 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
- * A client for people: each call ends when the group's peers show that no answer can come, and says
- * what has become of a command.
+ * A metadata client that fails a request as soon as the peers' states show that the group cannot
+ * answer, instead of waiting for the timeout. The error for a command says whether it may still be
+ * applied.
  */
 final class FailFastClient implements MetadataClient {
 
@@ -18,9 +19,9 @@ final class FailFastClient implements MetadataClient {
     private final PeerProbes peers;
 
     /**
-     * Calls the group through another client, which it closes.
+     * Wraps a client, and closes it when this one is closed.
      *
-     * @param peers what they say of themselves
+     * @param peers a probe of the peers' states that has already been started
      */
     FailFastClient(MetadataClient group, PeerSurvey peers) {
         this.group = group;

@@ -1,8 +1,8 @@
 package io.ashlar.ops.cli.session;
 
-/** How results are printed. */
+/** The format in which results are printed. */
 public enum OutputFormat {
-    /** Tables for people. */
+    /** Human-readable tables. */
     TEXT,
     /** One JSON document. */
     JSON

@@ -3,8 +3,9 @@ package io.ashlar.ops.cli.session;
 import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
- * The surveys of the metadata peers that the requests of one client share, one in flight at a time.
- * A finished survey is never handed out: a daemon's may be months old. Thread-safe.
+ * Shares probes of the metadata peers' states among the requests of one client, with one probe in
+ * flight at a time. A finished probe is never reused, because in a daemon it may be months old.
+ * Thread-safe.
  */
 final class PeerProbes {
 
@@ -14,7 +15,7 @@ final class PeerProbes {
         latest = first;
     }
 
-    /** The survey in flight, or a new one. */
+    /** Returns the probe in flight, or starts a new one. */
     synchronized PeerSurvey current() {
         if (latest.over().isDone()) {
             latest = latest.again();

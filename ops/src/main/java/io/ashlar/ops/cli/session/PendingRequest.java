@@ -16,18 +16,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A question to the metadata group, on a thread of its own. If its peers show that no answer can
- * come, whoever asked does not wait for one, and is told why.
+ * A request to the metadata group that runs on its own thread. While it is slow, the calling thread
+ * probes the peers, and gives up with the reason if the group cannot answer.
  */
 final class PendingRequest<A> {
 
-    /** In which most answers are there. */
+    /** Most answers arrive within this time, and need no probe. */
     private static final Duration FAST_ANSWER = Duration.ofMillis(200);
 
-    /** Who seems well may answer yet, or may have lost its majority a moment ago. */
+    /** The delay between probes. A group that looks healthy may have just lost its majority. */
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
-    /** The kernel of a frozen one keeps what arrives. */
+    /**
+     * States in which a peer may have received the request. A frozen peer's kernel still buffers
+     * it.
+     */
     private static final Set<PeerState.Role> LISTENING =
             EnumSet.of(
                     PeerState.Role.LEADER,
@@ -35,10 +38,10 @@ final class PendingRequest<A> {
                     PeerState.Role.BUSY,
                     PeerState.Role.SILENT);
 
-    /** Who is not there may be starting. */
+    /** How long an unreachable group is assumed to be starting. */
     private static final Duration STARTUP_GRACE = Duration.ofSeconds(10);
 
-    /** They are there, and it does not help. */
+    /** States of a peer that runs but cannot serve, so waiting for its start-up is pointless. */
     private static final Set<PeerState.Role> STUCK =
             EnumSet.of(PeerState.Role.SILENT, PeerState.Role.REFUSING);
 
@@ -46,13 +49,13 @@ final class PendingRequest<A> {
 
     private final PeerProbes surveys;
 
-    /** Empty until the answer is slow. */
+    /** The result of the latest probe; empty before the first. */
     private List<PeerState> peers = List.of();
 
     /**
-     * Begins to ask.
+     * Sends the request.
      *
-     * @param surveys consulted if the answer is slow, and again while that explains nothing
+     * @param surveys probes the peers, repeatedly, while the answer is slow
      */
     PendingRequest(PeerProbes surveys, Supplier<A> ask) {
         this.surveys = surveys;
@@ -61,7 +64,7 @@ final class PendingRequest<A> {
                         ask, task -> Thread.ofPlatform().daemon().name("question").start(task));
     }
 
-    /** Whether an answer or a failure is there, now or within this time. */
+    /** Waits up to {@code timeout} for an answer or a failure, and returns whether there is one. */
     boolean awaitDone(Duration timeout) {
         return answer.handle((_, _) -> true)
                 .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -69,15 +72,18 @@ final class PendingRequest<A> {
     }
 
     /**
-     * The answer, while the group's peers let hope for one.
+     * Waits for the answer, and rethrows the request's own failure.
      *
-     * @throws StorageException {@code UNAVAILABLE} if they do not; or what the question has thrown
+     * @throws StorageException {@code UNAVAILABLE} if the peers' states rule out an answer
      */
     A answer() {
         return answer(Duration.ZERO);
     }
 
-    /** The same, but a group that may be starting is given time: scripts start one and go on. */
+    /**
+     * Like {@link #answer()}, but gives an unreachable group time to start. Scripts often send a
+     * command right after starting the peers.
+     */
     A answerAllowingStartup() {
         return answer(STARTUP_GRACE);
     }
@@ -96,7 +102,7 @@ final class PendingRequest<A> {
             boolean starting = System.nanoTime() - startNanos < grace.toNanos() && !stuck();
             if (obstacle.isPresent()
                     && !starting
-                    && !awaitDone(FAST_ANSWER)) { // it may be on its way
+                    && !awaitDone(FAST_ANSWER)) { // an answer may be in flight
                 throw new StorageException(ErrorCode.UNAVAILABLE, obstacle.get());
             }
             if (awaitDone(PROBE_INTERVAL)) {
@@ -109,7 +115,7 @@ final class PendingRequest<A> {
         return peers.stream().anyMatch(peer -> STUCK.contains(peer.role()));
     }
 
-    /** Whether there is a peer that may have it, and may do later what was asked. */
+    /** Returns whether a peer may have received the request, and so may still apply it. */
     boolean mayHaveArrived() {
         return peers.isEmpty() || peers.stream().anyMatch(peer -> LISTENING.contains(peer.role()));
     }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One line that says how far a copy is, how fast it goes and when it will be done. */
+/** Formats a progress bar with the transfer rate and the remaining time. */
 public final class ProgressLine {
 
     private static final int WIDTH = 30;
@@ -14,7 +14,7 @@ public final class ProgressLine {
 
     private ProgressLine() {}
 
-    /** What qemu-img says of its progress, from 0 to 1; empty for any other line. */
+    /** Parses a progress line of qemu-img as a fraction from 0 to 1; empty for any other line. */
     public static Optional<Double> fraction(String line) {
         Matcher matcher = PERCENT.matcher(line);
         return matcher.find()
@@ -23,10 +23,10 @@ public final class ProgressLine {
     }
 
     /**
-     * The line.
+     * Formats one line.
      *
-     * @param fraction done, from 0 to 1
-     * @param bytes in all
+     * @param fraction the completed part, from 0 to 1
+     * @param bytes the size of the whole copy
      */
     public static String of(double fraction, long bytes, Duration elapsed) {
         int full = (int) (fraction * WIDTH);

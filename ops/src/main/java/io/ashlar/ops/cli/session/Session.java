@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What the commands of one invocation share: the group they talk to and where results go. */
+/**
+ * The context of one invocation: the metadata group, the TLS files, and the format and destination
+ * of results. The main thread sets it up during argument parsing.
+ */
 public final class Session implements ClusterAccess {
 
     /** The environment variable that names the metadata group if {@code --metadata} does not. */
@@ -39,10 +42,10 @@ public final class Session implements ClusterAccess {
     private OutputFormat format = OutputFormat.TEXT;
 
     /**
-     * A session with the group and the format not yet chosen.
+     * Creates a session with text output and no metadata group yet.
      *
      * @param connector opens a client of a metadata group
-     * @param out where results are printed
+     * @param out receives results
      */
     public Session(Connector connector, PrintWriter out) {
         this.connector = connector;
@@ -55,25 +58,26 @@ public final class Session implements ClusterAccess {
     }
 
     /**
-     * The group that this machine's settings name, as {@code host:port,host:port}. Only who needs
-     * it hears that the text is wrong.
+     * Sets the group from the environment or the configuration file, as {@code
+     * host:port,host:port}. It is parsed on use, so a malformed value fails only commands that need
+     * the group.
      */
     public void group(String text) {
         group = () -> parseGroup(text);
     }
 
-    /** Where to look for a group, in the same form, if none is named. */
+    /** Sets the lookup that finds a group, in the same form, if none is configured. */
     public void fallback(Supplier<Optional<String>> lookup) {
         fallback = lookup;
     }
 
-    /** Talks over TLS, with the files of this directory. */
+    /** Enables TLS with the files in this directory. */
     public void tls(Path directory) {
         tls = Optional.of(directory);
     }
 
     /**
-     * What to prove itself with, if the invocation says so.
+     * Loads the TLS files, if TLS is enabled.
      *
      * @throws StorageException {@code INVALID} naming the file that cannot be used
      */
@@ -82,7 +86,7 @@ public final class Session implements ClusterAccess {
         return tls.map(TlsFiles::in);
     }
 
-    /** Where its files are, whether they can be used or not. */
+    /** Returns the TLS directory without validating its files. */
     public Optional<Path> tlsDirectory() {
         return tls;
     }
@@ -96,7 +100,7 @@ public final class Session implements ClusterAccess {
     }
 
     /**
-     * The metadata group that the invocation names, else that of this user's dev cluster.
+     * Returns the configured metadata group, or else that of this user's dev cluster.
      *
      * @throws StorageException {@code INVALID} if there is neither
      */
@@ -108,9 +112,9 @@ public final class Session implements ClusterAccess {
     }
 
     /**
-     * The metadata group that the invocation names.
+     * Returns the configured metadata group, and never that of a discovered dev cluster.
      *
-     * @throws StorageException {@code INVALID} if it names none
+     * @throws StorageException {@code INVALID} if none is configured
      */
     public List<HostPort> namedGroup() {
         List<HostPort> named = group.get();
@@ -123,18 +127,20 @@ public final class Session implements ClusterAccess {
         return named;
     }
 
-    /** Begins to ask each metadata peer what it does. */
+    /** Starts probing the state of each metadata peer. */
     public PeerSurvey survey() {
         return new MetadataGroup(group(), tls()).survey();
     }
 
-    /** Talks to the group through one client, for as long as it can answer. */
+    /**
+     * Opens a client that fails early if the group cannot answer, runs {@code work} and closes it.
+     */
     @Override
     public <R> R withClient(Function<MetadataClient, R> work) {
         return withClient(survey(), work);
     }
 
-    /** The same where its peers are asked already. */
+    /** Like {@link #withClient(Function)}, but reuses a probe that the caller has started. */
     public <R> R withClient(PeerSurvey survey, Function<MetadataClient, R> work) {
         try (MetadataClient client =
                 new FailFastClient(connector.connect(group(), tls()), survey)) {
@@ -148,7 +154,7 @@ public final class Session implements ClusterAccess {
         out.flush();
     }
 
-    /** Prints a result once, or again and again while people look at a terminal. */
+    /** Prints a report once or, with {@code watch} and text output on a terminal, every second. */
     public void print(boolean watch, Supplier<? extends Report> report) {
         if (watch && format == OutputFormat.TEXT && Terminal.isTerminal()) {
             Terminal.repeat(this::show, report);
@@ -157,29 +163,28 @@ public final class Session implements ClusterAccess {
         }
     }
 
-    /** As {@link #show}, without ending the line. */
+    /** Like {@link #show}, but without a line break. */
     public boolean showPart(String text) {
         out.print(text);
         return !out.checkError();
     }
 
-    /** Prints a text as it is; false if nobody can read it any more. */
+    /** Prints text unchanged, and returns false if the output is closed or has failed. */
     public boolean show(String text) {
         out.println(text);
         return !out.checkError();
     }
 
     /**
-     * Prints one of many results, in one line.
-     *
-     * @return whether somebody may still read it
+     * Prints one result of a stream on one line, and returns false if the output is closed or has
+     * failed.
      */
     public boolean printLine(Report report) {
         out.println(format == OutputFormat.JSON ? Json.line(report) : report.text());
         return !out.checkError();
     }
 
-    /** The JSON form of an error: code as stable number and as name, and the message. */
+    /** Formats an error as JSON, with its stable number, its code's name and its message. */
     static String json(StorageException error) {
         return Json.text(
                 Map.of(
@@ -190,7 +195,7 @@ public final class Session implements ClusterAccess {
                                 "message", String.valueOf(error.getMessage()))));
     }
 
-    /** An empty text names no group. */
+    /** Parses a comma-separated list of addresses, which may be empty. */
     private static List<HostPort> parseGroup(String text) {
         List<HostPort> peers = new ArrayList<>();
         for (String peer : text.split(",", -1)) {

@@ -10,12 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Remembers why it could not be written: a {@link java.io.PrintWriter} keeps that to itself. */
+/**
+ * An output stream that remembers its last write error, which a {@link java.io.PrintWriter} would
+ * swallow. It lets a command fail if its output was lost, for example on a full disk.
+ */
 public final class StandardOutput extends FilterOutputStream {
 
     private static final Path STDOUT = Path.of("/proc/self/fd/1");
 
-    /** Of a file's mode: what it is. */
+    /** {@code S_IFMT}: the bits of a file mode that hold the file's type. */
     private static final int TYPE = 0xF000;
 
     private static final int PIPE = 0x1000;
@@ -25,16 +28,17 @@ public final class StandardOutput extends FilterOutputStream {
     private volatile Optional<IOException> failure = Optional.empty();
 
     /**
-     * Writes on.
+     * Wraps a stream.
      *
-     * @param piped whether by another process, which may leave when it has seen enough
+     * @param piped whether it is a pipe or socket, whose reader may close it early as {@code head}
+     *     does
      */
     StandardOutput(OutputStream out, boolean piped) {
         super(out);
         this.piped = piped;
     }
 
-    /** This process's own. */
+    /** Wraps this process's standard output. */
     public static StandardOutput ofProcess() {
         return new StandardOutput(new FileOutputStream(FileDescriptor.out), isPipe(STDOUT));
     }
@@ -63,7 +67,7 @@ public final class StandardOutput extends FilterOutputStream {
         }
     }
 
-    /** Why somebody misses what was printed; empty if nobody does. */
+    /** Returns the reason why output was lost. Errors on a pipe or socket are ignored. */
     public Optional<String> writeError() {
         return failure.filter(_ -> !piped).map(Reason::of);
     }

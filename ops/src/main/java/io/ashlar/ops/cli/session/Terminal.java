@@ -15,17 +15,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Shows something on a terminal, always as it is now. */
+/** Detects a terminal, prompts on it, and redraws a report on it periodically. */
 public final class Terminal {
 
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** From the upper left, and without what was below. */
+    /** The ANSI sequence that moves the cursor home and clears the screen. */
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
     private Terminal() {}
 
-    /** Whether people look at the output. */
+    /** Returns whether standard input and output are a terminal. */
     static boolean isTerminal() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }
@@ -43,9 +43,9 @@ public final class Terminal {
     }
 
     /**
-     * Whether somebody typed the command at a terminal. A shell that people type at gives each
-     * command a process group of its own; one that runs a script does not, at a terminal either. A
-     * command with a session of its own was started by a program, as by {@code ssh -t} or expect.
+     * Returns whether a user typed this command in an interactive shell. Such a shell gives each
+     * command its own process group; a shell that runs a script does not, even on a terminal. A
+     * session leader was started by a program such as {@code ssh -t} or expect.
      */
     public static boolean isInteractive() {
         return isTerminal() && leadsProcessGroup(Path.of("/proc/self/stat"));
@@ -54,7 +54,8 @@ public final class Terminal {
     static boolean leadsProcessGroup(Path stat) {
         try {
             String text = Files.readString(stat);
-            // "pid (name) state parent group session ...", and the name may hold anything.
+            // The format is "pid (name) state parent group session ...". The name may contain any
+            // character.
             String pid = text.substring(0, text.indexOf(' '));
             String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ", 5);
             return fields[2].equals(pid) && !fields[3].equals(pid);
@@ -64,9 +65,9 @@ public final class Terminal {
     }
 
     /**
-     * Asks people before what cannot be undone.
+     * Asks for confirmation of an irreversible operation.
      *
-     * @throws StorageException {@code INVALID} unless they say yes
+     * @throws StorageException {@code INVALID} unless the user confirms
      */
     public static void confirm(String question) {
         String answer =
@@ -81,9 +82,9 @@ public final class Terminal {
     }
 
     /**
-     * Repeats once a second, until the process is ended or nobody looks any more.
+     * Redraws a report every second, until the thread is interrupted or the output is closed.
      *
-     * @param show prints a text; false if nobody can read it
+     * @param show prints text, and returns false if the output is closed
      */
     static void repeat(Predicate<String> show, Supplier<? extends Report> report) {
         String text;
@@ -97,7 +98,7 @@ public final class Terminal {
         return !Thread.currentThread().isInterrupted();
     }
 
-    /** A group that has no leader for a moment does not end it. */
+    /** Returns the report's text, or the error message while the metadata group is unavailable. */
     private static String text(Supplier<? extends Report> report) {
         try {
             return report.get().text();

@@ -71,7 +71,7 @@ final class CloneExportTest {
                                     .withOriginCut(1, new Position(1, 2))),
                     data(2, 1, 5),
                     trim);
-            // As a coordinator of an earlier version labels it.
+            // Earlier versions wrote labels without a lineage.
             mirror(store, 5, Optional.empty());
             mirror(store, 6, Optional.empty(), data(0, 1, 6));
         }

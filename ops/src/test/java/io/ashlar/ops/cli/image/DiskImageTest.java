@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** With Debian's qemu-img. */
+/** Tests format detection with the installed qemu-img. */
 class DiskImageTest {
 
     private static final long MIB = 1 << 20;
@@ -88,7 +88,7 @@ class DiskImageTest {
         assertEquals("raw", DiskImage.of(QEMU_IMG, file, Optional.of("raw")).format());
     }
 
-    /** Else a guest could write such a start to its disk, and have a file of the host read. */
+    /** Otherwise a guest could write such a header to its disk and get a host file read. */
     @Test
     void refusesBackingFilesUnlessTheFormatIsGiven() {
         Path secret = made("secret", "-f", "raw");
@@ -112,7 +112,7 @@ class DiskImageTest {
         assertTrue(refusal(directory.resolve("none")).contains("there is no file"));
     }
 
-    /** As exported from a volume of 4 MiB, which a whole number of cylinders is not. */
+    /** The image comes from a 4 MiB volume, which is not a whole number of cylinders. */
     @Test
     void aVhdFitsWhereItsLastCylinderIsNotFull() {
         Path disk = made("disk, raw", "-f", "raw");
@@ -134,7 +134,7 @@ class DiskImageTest {
         assertFalse(look(made("large", "-f", "qcow2")).fits(QEMU_IMG, 4 * MIB - 512));
     }
 
-    /** One sector, of a disk in a VHD. */
+    /** Writes one sector of a VHD's virtual disk. */
     private static void write(Path file, long at) {
         new Tool("qemu-io", "qemu-utils")
                 .run(_ -> {}, "-f", "vpc", "-c", "write -P 7 " + at + " 512", file.toString());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exporting over an earlier image. */
+/** Tests exports that overwrite an existing image. */
 class ImageReplacementTest {
 
     @TempDir private Path directory;
@@ -72,7 +72,7 @@ class ImageReplacementTest {
         assertEquals(image, Files.readSymbolicLink(link));
     }
 
-    /** Devices, and what qemu-img reaches without a file. */
+    /** Covers block devices and qemu-img's network protocols. */
     @Test
     void writesOtherTargetsInPlace() {
         for (Path place : List.of(Path.of("/dev/null"), Path.of("rbd:pool/image"))) {

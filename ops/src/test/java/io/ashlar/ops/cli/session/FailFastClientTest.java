@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class FailFastClientTest {
 
-    /** Answers when it is closed. */
+    /** Answers only when it is closed. */
     private record SlowGroup(CompletableFuture<Answer> answer) implements MetadataClient {
         @Override
         public Answer submit(Command command) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class PendingRequestTest {
 
-    /** A script starts the group's processes, and makes its first volume at once. */
+    /** A script may create its first volume right after starting the peers. */
     @Test
     void aCommandWaitsForAGroupThatMayBeStarting() throws Exception {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -26,7 +26,7 @@ class PendingRequestTest {
         }
         PeerSurvey survey = new MetadataGroup(List.of(closedPort), Optional.empty()).survey();
         PendingRequest<Answer> request = new PendingRequest<>(new PeerProbes(survey), answer::join);
-        var _ = survey.over().join(); // nobody is there
+        var _ = survey.over().join(); // no peer is reachable
         CompletableFuture<Answer> got =
                 CompletableFuture.supplyAsync(request::answerAllowingStartup);
         CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS)

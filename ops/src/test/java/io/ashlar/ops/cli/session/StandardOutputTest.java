@@ -28,7 +28,7 @@ class StandardOutputTest {
         assertEquals(Optional.empty(), printed("/dev/null", false));
     }
 
-    /** As {@code | head} does. */
+    /** A reader such as {@code head} closes the pipe early. */
     @Test
     void ignoresAClosedPipe() throws IOException {
         assertEquals(Optional.empty(), printed("/dev/full", true));
