@@ -49,6 +49,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         limited.start();
         root.addAppender(limited);
         logs.getLogger("org.apache.ratis").setLevel(level("ashlar.log.ratis"));
+        // It warns, in several lines, of every garbage collection or delay above 300 ms.
+        logs.getLogger("org.apache.ratis.util.JvmPauseMonitor")
+                .setLevel(level("ashlar.log.ratis.calls"));
         for (String name : RATIS_CALLS) {
             logs.getLogger(name).setLevel(level("ashlar.log.ratis.calls"));
         }
