@@ -28,9 +28,10 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 
 /**
- * Gives the group new addresses, in the directory of one stopped peer. A peer's Raft id is its
- * address, so every configuration entry, the vote and the {@link KnownCommits} are rewritten. Terms
- * and indexes stay: when all directories are changed alike, it is the same group in the same state.
+ * Changes the addresses of the group's peers in the directory of one stopped peer. A peer's Raft id
+ * is its address, so this rewrites every configuration entry, the vote and the {@link
+ * KnownCommits}. Terms and indexes are unchanged: once all directories have the same change, they
+ * form the same group in the same state.
  */
 public final class AddressChange {
 
@@ -50,13 +51,14 @@ public final class AddressChange {
     }
 
     /**
-     * Changes a directory wholly or not at all. A repetition changes nothing.
+     * Changes a directory atomically. Repeating the call has no further effect.
      *
      * @param to every member with its new address
-     * @param from the same ids with the old addresses; if empty, the list that the directory has
+     * @param from the same ids with their old addresses; if empty, the list stored in the directory
      * @return the directory's peer, with its new address
-     * @throws StorageException {@code NOT_FOUND} if no log is there, {@code IN_USE} if the peer
-     *     runs, {@code INVALID} if the lists do not fit the group, {@code IO} or {@code CORRUPT}
+     * @throws StorageException {@code NOT_FOUND} if the directory has no log, {@code IN_USE} if the
+     *     peer is running, {@code INVALID} if the lists do not match the group, {@code IO} or
+     *     {@code CORRUPT}
      */
     public static PeerAddress apply(
             Path directory, List<PeerAddress> to, Optional<List<PeerAddress>> from) {
@@ -114,7 +116,7 @@ public final class AddressChange {
         staged.commit();
     }
 
-    /** By the configuration that Ratis would start with. */
+    /** Returns the members in the configuration with which Ratis would start. */
     private List<HostPort> members(PeerConfig owner) throws IOException {
         List<LogEntryProto> configurations = new ArrayList<>();
         storedConfiguration().ifPresent(configurations::add);
@@ -183,7 +185,7 @@ public final class AddressChange {
                 .build();
     }
 
-    /** A former member may have had an address that is given to another one now. */
+    /** Drops duplicates: a former member's address may now belong to another member. */
     private List<RaftPeerProto> moved(List<RaftPeerProto> peers) {
         return peers.stream()
                 .map(peer -> moved(HostPort.parse(peer.getAddress())))

@@ -17,12 +17,12 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ratis' gRPC with {@link GuardedLogAppender}s and {@link DurableAppends}. Ratis makes one by the
- * name of the class.
+ * Ratis' gRPC transport, extended with {@link GuardedLogAppender}, {@link DurableAppends}, {@link
+ * ElectionGuard} and {@link RollbackCheck}. Ratis instantiates it by class name.
  */
 public final class CarefulRpc implements RpcType {
 
-    /** For Ratis. */
+    /** Called by Ratis through reflection. */
     public CarefulRpc() {}
 
     @Override

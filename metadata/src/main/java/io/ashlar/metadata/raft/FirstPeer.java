@@ -23,13 +23,13 @@ import java.util.function.Consumer;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * The directory of a peer that begins a group with tables from elsewhere: an export, or what the
- * devices told. It holds them as a snapshot without a log behind it. Started, the peer leads alone,
- * and the others come in with empty directories.
+ * Creates the directory of a new group's first peer from existing mapping tables: an export, or
+ * tables rebuilt from the devices. The directory holds them as a snapshot with an empty log. The
+ * peer starts as a group of one, and the other peers join with empty directories.
  */
 public final class FirstPeer {
 
-    /** Put together into one write. */
+    /** Rows per write to the tables. */
     private static final int BATCH = 10_000;
 
     private final LiveTables tables;
@@ -42,18 +42,18 @@ public final class FirstPeer {
     }
 
     /**
-     * Makes it.
+     * Creates the directory.
      *
-     * @param config whose directory it is to be
-     * @param at the present: what is numbered goes on behind all that the old group gave out
-     * @param rows gives every row to its argument; if it throws, the directory stays as good as
+     * @param config the peer that will own it
+     * @param at the current time, from which new ids are derived that exceed all of the old group's
+     * @param rows passes every row to its argument; if it throws, the directory still counts as
      *     empty
      * @throws StorageException {@code ALREADY_EXISTS} if the directory holds a peer's tables,
-     *     {@code INVALID} if the rows do not fit together, {@code IO} if the disk fails
+     *     {@code INVALID} if the rows are inconsistent, {@code IO} if the disk fails
      */
     public static void make(PeerConfig config, Instant at, Consumer<Consumer<TableRow>> rows) {
-        // The log, too, begins behind any of the old group: a peer of it that comes back after all
-        // is overruled, and brought up to date.
+        // The term and index also exceed the old group's, so a returning old peer loses every
+        // election and is brought up to date.
         TermIndex begin = TermIndex.valueOf(Generation.termAt(at), at.getEpochSecond());
         try (PeerDirectory directory = PeerDirectory.open(config)) {
             if (!directory.wasEmpty()) {

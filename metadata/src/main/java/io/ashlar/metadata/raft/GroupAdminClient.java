@@ -43,20 +43,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks metadata peers about their group, and has the group changed. Each call connects anew: it is
- * for the rare moments in which a peer comes or goes.
+ * Queries metadata peers about their group, and requests membership and leadership changes. Each
+ * call opens a new connection, so it is meant for rare operations.
  */
 final class GroupAdminClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupAdminClient.class);
 
-    /** With a peer that accepts connections: a first call on a busy machine takes long. */
+    /** Long, because the first call to a peer on a busy machine is slow. */
     private static final TimeDuration REQUEST_TIMEOUT = TimeDuration.valueOf(10, TimeUnit.SECONDS);
 
-    /** With all of them, for who asks again and again. */
+    /** The limit for one round over all peers, for callers that poll. */
     private static final long POLL_TIMEOUT_SECONDS = 4;
 
-    /** Two heartbeats at rest. A new leader starts with a second for a follower it never heard. */
+    /**
+     * Covers two idle heartbeats of earlier versions, which are 400 ms apart. It is below the 1 s
+     * that a new leader reports for a follower that has never replied.
+     */
     private static final long HEARD_MILLIS = 900;
 
     private static final long ELECTION_MILLIS = 3_000;
@@ -67,22 +70,22 @@ final class GroupAdminClient {
         this.tls = tls;
     }
 
-    /** Asks these peers, and those that their logs name; takes long only if one is frozen. */
+    /** Queries these peers and all that their configurations name. Slow only if one is frozen. */
     Map<HostPort, GroupInfo> ask(Collection<HostPort> known) {
         return new PeerSurvey(known, this::ask).infos(POLL_TIMEOUT_SECONDS);
     }
 
-    /** The same for people: without waiting, and whoever does not greet is not asked. */
+    /** Starts querying the peers in the background, skipping those that fail a liveness probe. */
     PeerSurvey survey(Collection<HostPort> known) {
         return new PeerSurvey(known, this::probeAndAsk);
     }
 
-    /** What they all have said after a moment, and those that their logs name. */
+    /** Runs a {@link #survey} and waits up to 4 s for its results. */
     Map<HostPort, GroupInfo> poll(Collection<HostPort> known) {
         return survey(known).infos(POLL_TIMEOUT_SECONDS);
     }
 
-    /** Asks one; whoever does not greet is not asked. */
+    /** Queries one peer, unless it fails a liveness probe. */
     GroupInfo probeAndAsk(HostPort peer) {
         return LivenessProbe.check(peer, tls)
                 .<GroupInfo>map(unavailable -> unavailable)
@@ -115,7 +118,7 @@ final class GroupAdminClient {
                                             log.getLastSnapshot().getIndex())),
                             heard(info.getRoleInfoProto(), info.getGroup().getPeer(id) != null))
                     : new GroupInfo.Empty(true);
-        } catch (IOException | RuntimeException e) { // gRPC's
+        } catch (IOException | RuntimeException e) { // gRPC's exceptions are unchecked
             LOG.debug("{} did not report its group state", address, e);
             return TlsDiagnosis.of(e)
                     .<GroupInfo>map(why -> new GroupInfo.Unavailable(PeerState.Role.REFUSING, why))
@@ -124,10 +127,11 @@ final class GroupAdminClient {
     }
 
     /**
-     * The peers that this one has heard from recently. Until a new peer is admitted it has no
-     * election timer, and Ratis reports 0 ms for its last leader, even if that has stopped.
+     * Returns the peers from which a peer has heard recently. Until a new peer is admitted it has
+     * no election timer, and Ratis reports 0 ms for its last leader, even if that has stopped.
      *
-     * @param member whether its own configuration lists it; an old one may list a new peer, too
+     * @param member whether the peer's own configuration lists it; an old one may list a new peer,
+     *     too
      */
     static Set<RaftPeerId> heard(RoleInfoProto role, boolean member) {
         return Stream.concat(
@@ -141,8 +145,8 @@ final class GroupAdminClient {
     }
 
     /**
-     * The level of the log that a peer can apply; empty if it does not answer. One of the first
-     * version does not understand the question, and says that it does not lead.
+     * Returns the feature level that a peer supports; empty if it does not answer. The first
+     * release does not know this query and replies that it is not the leader, which means level 1.
      */
     OptionalInt featureLevel(HostPort address) {
         if (!PeerReconnect.listens(address)) {
@@ -168,7 +172,7 @@ final class GroupAdminClient {
         }
     }
 
-    /** The group as its leader has it, if one was found. */
+    /** Returns the leader's view of the group, if a leader has answered. */
     static Optional<GroupInfo.Member> leader(Map<HostPort, GroupInfo> infos) {
         return infos.values().stream()
                 .filter(GroupInfo.Member.class::isInstance)
@@ -178,10 +182,11 @@ final class GroupAdminClient {
     }
 
     /**
-     * Has the leader change the group, if it still is what it was. A peer that is new has caught up
-     * with the log before it counts.
+     * Asks the leader to change the membership, provided that it is still the one that the leader
+     * reported. A new peer catches up with the log before it gets a vote.
      *
-     * @throws IOException if that was refused, or has not happened within a second; it may yet
+     * @throws IOException if the change was refused or took more than a second; it may still
+     *     complete
      */
     void change(GroupInfo.Member leader, List<RaftPeer> wanted) throws IOException {
         RaftGroup group = RaftGroup.valueOf(Group.ID, leader.peers());
@@ -197,10 +202,10 @@ final class GroupAdminClient {
     }
 
     /**
-     * Has the leader give its place to another peer. It takes no changes until that has it, or for
-     * as long as an election may take; then it leads on.
+     * Asks the leader to transfer leadership. The leader accepts no changes during the transfer,
+     * and stays in office if the transfer takes more than 3 s.
      *
-     * @return why that one does not lead; empty if it does
+     * @return the failure; empty if the target is now the leader
      */
     Optional<IOException> transfer(GroupInfo.Member leader, HostPort to) {
         RaftGroup group = RaftGroup.valueOf(Group.ID, leader.peers());

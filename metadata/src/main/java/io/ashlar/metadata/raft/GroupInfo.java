@@ -5,36 +5,35 @@ import java.util.Set;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** What a metadata peer says of the group. */
+/** The result of asking one metadata peer about its group. */
 sealed interface GroupInfo {
 
-    /** Of one that is awake, or was not asked for long enough to tell. */
+    /** The result for a peer that has not answered yet, but is not known to be down. */
     GroupInfo BUSY = new Unavailable(PeerState.Role.BUSY, "no answer yet");
 
     /**
-     * No answer.
+     * The peer did not answer.
      *
-     * @param role what that makes of it
-     * @param why for people: "not reached"
+     * @param role the kind of failure
+     * @param why a human-readable reason, such as "not reached"
      */
     record Unavailable(PeerState.Role role, String why) implements GroupInfo {}
 
     /**
-     * It runs, and its disk holds nothing of a group.
+     * The peer is running, but has no log entries.
      *
-     * @param joining whether it has opened an empty log, for a leader to fill
+     * @param joining whether it has opened an empty log for a leader to fill
      */
     record Empty(boolean joining) implements GroupInfo {}
 
     /**
-     * It has a log.
+     * The peer has a log.
      *
-     * @param id its own
-     * @param leads whether it leads
-     * @param peers the group by that log
-     * @param log how far that goes
-     * @param hears its followers, or its leader, as far as it has heard from them in the last
-     *     second
+     * @param id its Raft id
+     * @param leads whether it is the leader
+     * @param peers the members according to its log
+     * @param log how far its log reaches
+     * @param hears the followers, or the leader, from which it has heard in the last second
      */
     record Member(
             RaftPeerId id,
@@ -49,10 +48,10 @@ sealed interface GroupInfo {
     }
 
     /**
-     * How far a log goes.
+     * The extent of a peer's log.
      *
-     * @param committed index of the last entry that the peer knows to be committed
-     * @param last index of its last entry
+     * @param committed the index of the last entry that the peer knows to be committed
+     * @param last the index of its last entry
      */
     record LogIndexes(long committed, long last) {}
 }

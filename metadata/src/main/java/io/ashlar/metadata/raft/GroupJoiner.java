@@ -23,16 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a peer whose disk holds nothing comes into its group. It may have been in it before, on a
- * disk that is lost: then it has voted, and committed entries were counted as being there. So it
- * has no voice until a leader has brought it up to date.
+ * Joins a peer with an empty directory to its group. The peer may have been a member before, on a
+ * disk that is now lost. In that case it has cast votes and acknowledged entries that it no longer
+ * remembers, so it must not vote until a leader has brought it up to date.
  *
- * <p>If the group lives: 1. the leader takes out the peer that it was, and from then on counts on
- * nothing that was on the lost disk; 2. this one opens an empty log, without a vote; 3. the leader
- * copies the log or a snapshot to it and takes it in. If <em>every</em> other peer has nothing
- * either, there never was a group, and they form one. In any other case it waits.
+ * <p>If the group has a leader: 1. the leader removes the peer's old membership, and so stops
+ * relying on the lost disk; 2. the peer opens an empty log, without a vote; 3. the leader sends it
+ * the log or a snapshot, and adds it to the group. If all other peers are empty too, the group has
+ * never existed, and they form it. In any other case the peer waits.
  *
- * <p>Has a thread of its own until then.
+ * <p>Polls the other peers on its own thread until it has joined.
  */
 final class GroupJoiner implements AutoCloseable {
 
@@ -54,10 +54,10 @@ final class GroupJoiner implements AutoCloseable {
     private String lastMissing = "";
 
     /**
-     * Begins to look for the group.
+     * Starts the thread that joins the group.
      *
-     * @param server runs, without the group
-     * @param admitted called once, when this peer is a member
+     * @param server a running Ratis server that has no group yet
+     * @param admitted called once, when this peer has become a member
      */
     GroupJoiner(
             PeerConfig config,
@@ -93,7 +93,7 @@ final class GroupJoiner implements AutoCloseable {
         }
     }
 
-    /** Goes as far as it can; whether this peer is a member now. */
+    /** Takes the next possible step, and returns whether this peer is now a member. */
     private boolean tryToJoin() throws IOException {
         if (server.getLifeCycleState().isClosingOrClosed()) {
             throw new IOException("closed by Ratis");
@@ -109,13 +109,13 @@ final class GroupJoiner implements AutoCloseable {
             joinThrough(leader.get());
         } else if (infos.values().stream().allMatch(GroupInfo.Empty.class::isInstance)) {
             logOnce("forms a new group: all peers have empty directories");
-            // In this order: from the first vote on, what is on this disk counts.
+            // The order matters: from the first vote on, a restart must keep this directory.
             directory.markJoined();
             open(Group.of(config.peers().stream().map(PeerAddress::address).toList()));
             return true;
         } else {
             String missing = missing(infos);
-            if (missing.equals(lastMissing)) { // twice in a row: not only slow
+            if (missing.equals(lastMissing)) { // seen twice in a row, so not just a slow reply
                 logOnce("has an empty disk and waits for " + missing);
             }
             lastMissing = missing;
@@ -153,7 +153,7 @@ final class GroupJoiner implements AutoCloseable {
                 leader.peers().stream().filter(peer -> !isSelf(peer.getId())).toList();
         boolean listed = without.size() < leader.peers().size();
         if (listed && !logOpen && leader.hears().contains(self.getId())) {
-            // Its previous process a moment ago, or the original of a clone (PeerWatchdog).
+            // Either this peer's previous process, or the original of a clone (PeerWatchdog).
             logOnce(
                     "has an empty disk, and waits while the leader hears from a peer at its address");
         } else if (listed && !logOpen) {
@@ -178,12 +178,12 @@ final class GroupJoiner implements AutoCloseable {
         try {
             admin.change(leader, wanted);
         } catch (IOException e) {
-            // Under way, or overtaken: the next look shows what became of it.
+            // Still in progress, or superseded. The next poll shows the outcome.
             LOG.debug("{}: the membership change has not completed", config.id(), e);
         }
     }
 
-    /** Takes part in the group from here on, with a vote if its peers include this one. */
+    /** Opens the log. The peer has a vote only if {@code group} lists it. */
     private void open(RaftGroup group) throws IOException {
         RaftClientReply reply =
                 server.groupManagement(
@@ -198,7 +198,7 @@ final class GroupJoiner implements AutoCloseable {
         }
     }
 
-    /** By a configuration that is committed: one that is not may yet be undone. */
+    /** Counts only a committed configuration: an uncommitted one may still be undone. */
     private boolean isMember(Division division) {
         var configuration = division.getRaftConf();
         return configuration.getCurrentPeers().stream().anyMatch(peer -> isSelf(peer.getId()))
@@ -206,7 +206,6 @@ final class GroupJoiner implements AutoCloseable {
                         >= configuration.getLogEntryIndex();
     }
 
-    /** Whether this peer is a member. */
     boolean hasJoined() {
         return joined;
     }

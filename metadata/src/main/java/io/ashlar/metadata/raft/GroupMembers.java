@@ -10,12 +10,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * The peers of one configuration of the group with their names, worked out once: every answer needs
- * them.
+ * The members of one group configuration with their names, cached because every query needs them.
  *
- * @param names as {@link PeerNames#of} gives them
- * @param named the same by address
- * @param ids as {@link PeerNames#id} gives them
+ * @param names as returned by {@link PeerNames#of}
+ * @param named the same names by address
+ * @param ids as returned by {@link PeerNames#id}
  */
 record GroupMembers(
         List<RaftPeer> peers,

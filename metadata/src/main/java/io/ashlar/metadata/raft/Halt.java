@@ -4,17 +4,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a peer that can no longer be trusted: an event could not be applied, or Ratis has closed the
- * server by itself. Going on would mean a peer that counts in majorities and answers from tables
- * that are not the log's.
+ * Stops a peer that can no longer be trusted, for example because an event could not be applied or
+ * Ratis has closed the server. Such a peer would otherwise count towards majorities and answer from
+ * tables that do not match the log.
  */
 @FunctionalInterface
 public interface Halt {
 
-    /** Exit status of a process that halted itself. */
+    /** The exit status of a halted process. */
     int STATUS = 70;
 
-    /** Ends this process at once, without its shutdown hooks; a supervisor starts it again. */
+    /** Ends the process at once, without shutdown hooks. A supervisor is expected to restart it. */
     Halt PROCESS =
             (reason, cause) -> {
                 Logger log = LoggerFactory.getLogger(Halt.class);
@@ -22,6 +22,6 @@ public interface Halt {
                 Runtime.getRuntime().halt(STATUS);
             };
 
-    /** Called once or more, by any thread. */
+    /** Halts the peer. May be called more than once, from any thread. */
     void now(String reason, Throwable cause);
 }

@@ -10,15 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A peer that is to come into a group, as it is seen from outside. It comes by itself if it was
- * started well; else this says what is wrong.
+ * Follows a new peer's progress from outside, for {@link Membership#add}. A correctly started peer
+ * joins by itself; otherwise this class reports what is wrong.
  */
 final class JoinDiagnosis {
 
-    /** It asks the group five times a second; only a busy machine takes as long. */
+    /** A new peer polls the group five times a second, so this allows for a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** For a copy of the tables. */
+    /** The time allowed for copying the tables to the new peer. */
     private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 
     private final PeerAddress self;
@@ -27,10 +27,10 @@ final class JoinDiagnosis {
     private long since = Long.MAX_VALUE;
 
     /**
-     * Looks for it from now on.
+     * Creates the diagnosis for one new peer.
      *
-     * @param group the peers that there are, as {@code id@host:port} or {@code host:port}
-     * @throws StorageException {@code INVALID} if one of them has its id
+     * @param group the current peers, as {@code id@host:port} or {@code host:port}
+     * @throws StorageException {@code INVALID} if one of them has the new peer's id
      */
     JoinDiagnosis(PeerAddress self, List<String> group) {
         for (String peer : group) {
@@ -56,12 +56,12 @@ final class JoinDiagnosis {
     }
 
     /**
-     * Whether it is a member.
+     * Returns whether the peer is a member.
      *
-     * @param leader of the group
-     * @param peerInfo what the peer says of itself
+     * @param leader the leader's view of the group
+     * @param peerInfo the new peer's own view
      * @param now in nanoseconds
-     * @throws StorageException if it does not become one
+     * @throws StorageException if the peer will not become a member
      */
     boolean hasJoined(GroupInfo.Member leader, GroupInfo peerInfo, long now) {
         List<HostPort> members = leader.peers().stream().map(Group::address).toList();
@@ -108,7 +108,7 @@ final class JoinDiagnosis {
         return false;
     }
 
-    /** Whether its own log does not make it a member yet. */
+    /** Returns whether the peer's own log does not list it as a member yet. */
     private boolean isBehind(GroupInfo peerInfo) {
         return switch (peerInfo) {
             case GroupInfo.Unavailable _ -> false;
@@ -119,7 +119,10 @@ final class JoinDiagnosis {
         };
     }
 
-    /** Whether its log names others, or itself alone; one that is being filled names nobody yet. */
+    /**
+     * Returns whether the peer's log lists no other member of this group. A log that is still being
+     * filled lists no peers at all, and does not count.
+     */
     private boolean isForeign(GroupInfo.Member peerInfo, List<HostPort> members) {
         return !peerInfo.peers().isEmpty()
                 && peerInfo.peers().stream()

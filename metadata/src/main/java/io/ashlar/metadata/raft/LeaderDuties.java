@@ -66,23 +66,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a leader does of its own: forms the cluster once, says through the log whose session ended
- * or began again, and plans where mirrors are to be and what schedules ask for. A thread of its own
- * looks at the sessions and at the mirrors, as often as its {@link DutyTimer} says; on a peer that
- * does not lead it only watches that Ratis is alive, who is gone, and for peers that return while
- * nobody leads.
+ * Runs the leader's periodic work: it initializes the cluster once, expires and restores the
+ * servers' sessions, and plans mirror repairs, scheduled snapshots and backup jobs. One thread
+ * polls at the intervals of a {@link DutyTimer}, and proposes the resulting commands through the
+ * log.
+ *
+ * <p>On other peers the thread only checks that Ratis is alive, tracks how long servers have been
+ * down, and reconnects to returning peers while there is no leader.
  */
 final class LeaderDuties implements Leadership, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
-    /** Between the looks of a peer that knows no leader. */
+    /** The poll interval of a peer that knows no leader. */
     private static final long LEADERLESS_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Between those of a follower: the longest election timeout. */
+    /** The poll interval of a follower: the longest election timeout. */
     private static final long FOLLOWING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A look that fails again for the same reason is no news for a minute. */
+    /** The same failure is logged at most once in this time. */
     private static final long REPEAT_ERROR_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final PeerConfig config;
@@ -142,17 +144,17 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         this::others, this::hasLeader, PeerReconnect::listens, this::reconnect);
     }
 
-    /** To be told of the servers' heartbeat streams. */
+    /** Returns the registry of the servers' open heartbeat streams. */
     ServerStreams streams() {
         return streams;
     }
 
-    /** To be told of followers' replies. */
+    /** Returns the read lease, which the followers' replies renew. */
     ReadLease lease() {
         return lease;
     }
 
-    /** Begins to look; the server is running. */
+    /** Starts the polling thread. The Ratis server must be running. */
     void start(RaftServer running, LiveTables live) {
         synchronized (this) {
             tables = Optional.of(live);
@@ -174,7 +176,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         }
     }
 
-    /** Servers are not to blame for a pause of this peer. */
+    /** Gives every server a full session term: a pause of this peer must not expire them. */
     private void restartSessions() {
         sessions.restart();
     }
@@ -186,12 +188,12 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         return hasLeader() ? FOLLOWING_NANOS : LEADERLESS_NANOS;
     }
 
-    /** Returns the nanoseconds until the next look. */
+    /** Reconnects to peers that have returned, and returns the nanoseconds until the next poll. */
     private long reconnectPeers() {
         try {
             peerReconnect.poll();
             return pauseNanos();
-        } catch (RuntimeException | Error e) { // thrown on, it would be the last look
+        } catch (RuntimeException | Error e) { // rethrowing would end the polling thread
             LOG.error("{}: probing the other peers failed", config.id(), e);
             return LEADERLESS_NANOS;
         }
@@ -211,7 +213,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         return member().map(Division::getInfo);
     }
 
-    /** The group by the log; it may have changed since this peer was configured. */
+    /** Returns the members according to the log, which may differ from the configured peers. */
     private GroupMembers members() {
         List<RaftPeer> peers =
                 member().map(division -> List.copyOf(division.getRaftConf().getAllPeers()))
@@ -230,7 +232,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 .toList();
     }
 
-    /** Empty before the start, and when Ratis has given the group up. */
+    /** Empty before the start, and after Ratis has removed the group. */
     private Optional<Division> member() {
         return server.flatMap(s -> {
             try {
@@ -273,7 +275,9 @@ final class LeaderDuties implements Leadership, AutoCloseable {
 
     @Override
     public void wanted(Answer.Handover handover) {
-        synchronized (handovers) { // the caller may have the tables' lock, which comes after ours
+        synchronized (
+                handovers) { // not this object's lock: the caller may hold the tables' lock, which
+            // comes second
             handovers.want(handover, System.nanoTime());
         }
     }
@@ -319,7 +323,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         try {
             checkAlive();
             leaderCommands.propose(due(), System.nanoTime());
-        } catch (RuntimeException | Error e) { // thrown on, it would be the last look
+        } catch (RuntimeException | Error e) { // rethrowing would end the polling thread
             long now = System.nanoTime();
             if (!failure.equals(e.toString()) || now - failedAt > REPEAT_ERROR_NANOS) {
                 failure = e.toString();
@@ -330,7 +334,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         }
     }
 
-    /** After a pause of a minute Ratis closes the server for good and lets the process live on. */
+    /** Halts the peer if Ratis has closed the server, which would leave the process running. */
     private void checkAlive() {
         RaftServer running = server.orElseThrow();
         boolean alive =
@@ -377,7 +381,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
         return due;
     }
 
-    /** Heartbeats are reads, and wait for what is committed: while a snapshot is made, say. */
+    /** Heartbeats are linearizable reads, so they stall with the updater, as during a snapshot. */
     private boolean isApplyStalled(Division division, long now) {
         return backlog.isLate(
                 division.getRaftLog().getLastCommittedIndex(),
@@ -448,7 +452,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
     }
 
     private Observed observe(TablesView view, long now) {
-        if (view.tally().level() < Event.LEVEL) { // else the log says that all know it
+        if (view.tally().level() < Event.LEVEL) { // otherwise the log proves that all peers have it
             levels.poll(others(), now);
         }
         Map<String, Integer> known = new HashMap<>();
@@ -466,7 +470,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                 System.currentTimeMillis());
     }
 
-    /** Called at each look until the log says so, too. */
+    /** Ends the session of a process that has exited. Called on each poll until that is applied. */
     void ended(ServerRow row, long since) {
         boolean isNew;
         synchronized (this) {
@@ -497,7 +501,7 @@ final class LeaderDuties implements Leadership, AutoCloseable {
                         .setType(RaftClientRequest.writeRequestType())
                         .build();
         try {
-            // What becomes of it shows in the tables: the next look repeats what is still due.
+            // The outcome shows in the tables, and the next poll repeats what is still due.
             return running.submitClientRequestAsync(request)
                     .whenComplete((reply, e) -> LOG.debug("{}: {} {}", commands, reply, e));
         } catch (IOException e) {

@@ -18,26 +18,27 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 /**
- * Whether a peer's process is awake: it greets whoever connects, as HTTP/2 has it. The kernel
- * connects to a frozen one all the same, and gRPC would wait for it until its call's time is over.
+ * Checks that a peer's process is responsive, by sending the HTTP/2 preface and waiting for a
+ * frame. The kernel accepts connections for a frozen process too, and gRPC would wait for it until
+ * the call's deadline.
  */
 final class LivenessProbe {
 
     private static final int CONNECT_MILLIS = 500;
     private static final int READ_TIMEOUT_MILLIS = 800;
 
-    /** What a client says first; one that uses TLS does not understand it, and says so. */
+    /** The HTTP/2 client preface. Sent in plain text, it makes a TLS server reply with an alert. */
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
-    /** One without content. */
+    /** An empty SETTINGS frame. */
     private static final byte[] SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
 
-    /** A frame's length begins with it; a TLS alert does not. */
+    /** The first byte of a short HTTP/2 frame. A TLS alert begins differently. */
     private static final int FRAME = 0;
 
     private LivenessProbe() {}
 
-    /** Why a peer does not greet, after a second and a half at most; empty if it does. */
+    /** Returns why the peer does not respond, within about 1.5 s; empty if it responds. */
     static Optional<GroupInfo.Unavailable> check(HostPort peer, Optional<TlsFiles> tls) {
         try (Socket plain = new Socket()) {
             try {

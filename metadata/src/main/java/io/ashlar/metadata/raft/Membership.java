@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes of the metadata group that people plan: a peer goes, comes, or takes the lead. Each tells
- * what the group bears afterwards.
+ * Planned changes of the metadata group: removing a peer, adding one, and transferring leadership.
+ * Each operation blocks, and returns the group's resulting fault tolerance.
  */
 public final class Membership {
 
@@ -30,7 +30,9 @@ public final class Membership {
     private static final int ATTEMPTS = 20;
     private static final long RETRY_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    /** While the lead changes hands, changes wait: who lacks more entries is not to have it. */
+    /**
+     * The most entries that the target of a transfer may lack: changes wait while it catches up.
+     */
     private static final long MAX_TRANSFER_LAG = 1_000;
 
     private final List<HostPort> known;
@@ -38,18 +40,18 @@ public final class Membership {
     private final GroupAdminClient admin;
 
     /**
-     * Who leads now.
+     * The result of a leadership transfer.
      *
-     * @param peer where it listens
-     * @param pause the longest that the group let a question wait meanwhile
+     * @param peer the new leader's address
+     * @param pause the longest latency of a query during the transfer
      */
     public record Lead(HostPort peer, Duration pause, Strength strength) {}
 
     /**
-     * Those of a group.
+     * Creates a client for a group.
      *
      * @param known some of its peers; one that answers is enough
-     * @param tls needed if the group talks over TLS
+     * @param tls required if the group uses TLS
      */
     public Membership(List<HostPort> known, Optional<TlsFiles> tls) {
         this.known = List.copyOf(known);
@@ -58,14 +60,14 @@ public final class Membership {
     }
 
     /**
-     * Takes a peer out of the group, whether it runs or not. The rest goes on with a majority of
-     * its own.
+     * Removes a peer from the group, whether or not it is running. The remaining peers must have a
+     * majority among themselves.
      *
-     * @param acceptRisk also if the rest seems to have none: its peers may reach each other and not
-     *     be reached from here. If they do not, the group stands still until they do
-     * @throws StorageException {@code NOT_FOUND} if it is no peer, {@code INVALID} if it is the
-     *     only one, {@code CONFLICT} if the rest has no majority, {@code UNAVAILABLE} if the group
-     *     has no leader or does not agree in time
+     * @param acceptRisk proceed even if they seem to have none. They may reach each other while
+     *     being unreachable from here. If they do not, the group is unavailable until they do
+     * @throws StorageException {@code NOT_FOUND} if the address is not a peer, {@code INVALID} if
+     *     it is the only peer, {@code CONFLICT} if the others have no majority, {@code UNAVAILABLE}
+     *     if the group has no leader or does not commit the change in time
      */
     public Strength remove(HostPort gone, boolean acceptRisk) {
         boolean asked = false;
@@ -114,10 +116,10 @@ public final class Membership {
     }
 
     /**
-     * Waits until a peer that was started with an empty disk is a member. It comes by itself; if it
-     * cannot, this finds out why.
+     * Waits until a peer that was started with an empty directory is a member. The peer joins by
+     * itself; this method diagnoses why it cannot.
      *
-     * @throws StorageException that names what is missing, with the remedy
+     * @throws StorageException with the cause and the remedy, if the peer cannot join
      */
     public Strength add(PeerAddress peer) {
         List<HostPort> others =
@@ -134,11 +136,11 @@ public final class Membership {
     }
 
     /**
-     * Has a peer lead, for example before the machine of the one that does is stopped.
+     * Transfers leadership to a peer, for example before the leader's machine is shut down.
      *
-     * @param name its id or its address
-     * @throws StorageException {@code NOT_FOUND} if it is no peer, {@code UNAVAILABLE} if it cannot
-     *     lead now
+     * @param name the peer's id or address
+     * @throws StorageException {@code NOT_FOUND} if there is no such peer, {@code UNAVAILABLE} if
+     *     it cannot become the leader now
      */
     public Lead transfer(String name) {
         return withClient(known, client -> transfer(client, find(name, names(client))));
@@ -162,14 +164,14 @@ public final class Membership {
         return new Lead(to, pause, Strength.of(leader.peers(), infos));
     }
 
-    /** Asks the group all the while, as its clients do. */
+    /** Transfers leadership while querying the group in a loop, and returns the longest latency. */
     private Duration handOver(RaftMetadataClient client, GroupInfo.Member leader, HostPort to) {
         CompletableFuture<Optional<IOException>> failure =
                 CompletableFuture.supplyAsync(() -> admin.transfer(leader, to));
         long longest = 0;
         boolean over;
         do {
-            over = failure.isDone(); // the last answer is the new leader's
+            over = failure.isDone(); // read first, so that the new leader answers the last query
             long asked = System.nanoTime();
             names(client);
             longest = Math.max(longest, System.nanoTime() - asked);
@@ -199,7 +201,7 @@ public final class Membership {
                                         .formatted(name, peers)));
     }
 
-    /** The peers as {@code id@host:port}; an address alone of those whose id the leader lacks. */
+    /** Returns the peers as {@code id@host:port}, or as an address if the leader lacks the id. */
     private static List<String> names(RaftMetadataClient client) {
         return switch (client.ask(new Query.ShowStatus(true))) {
             case Answer.Status status -> status.peers();

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The metadata group itself: what its peers do, and what keeps it from serving. */
+/** Reports the state of each metadata peer, and why the group is unavailable. */
 public final class MetadataGroup {
 
-    /** Who has a vote, or may have: one that is only busy may answer yet. */
+    /** The roles that may have a vote. A busy peer may still answer. */
     private static final Set<PeerState.Role> VOTERS =
             EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 
@@ -20,24 +20,24 @@ public final class MetadataGroup {
     private final GroupAdminClient admin;
 
     /**
-     * A group.
+     * Creates a client for a group.
      *
      * @param known some of its peers; one that answers is enough
-     * @param tls needed if the group talks over TLS
+     * @param tls required if the group uses TLS
      */
     public MetadataGroup(List<HostPort> known, Optional<TlsFiles> tls) {
         this.known = List.copyOf(known);
         this.admin = new GroupAdminClient(tls);
     }
 
-    /** Begins to ask each peer what it does. */
+    /** Starts querying every peer for its state. */
     public PeerSurvey survey() {
         return admin.survey(known);
     }
 
     /**
-     * Why a group does not serve whose peers say this, the cause first; empty if it serves, or may
-     * any moment.
+     * Explains why a group with peers in these states is unavailable. Returns empty if the group is
+     * available, or may be at any moment.
      */
     public static Optional<String> obstacle(List<PeerState> peers) {
         Map<PeerState.Role, List<PeerState>> by =
@@ -46,7 +46,7 @@ public final class MetadataGroup {
         for (PeerState.Role role : VOTERS) {
             able += by.getOrDefault(role, List.of()).size();
         }
-        // Who leads has a majority, of a group that may be smaller than the list of peers.
+        // A leader has a majority, possibly of a group that is smaller than this list.
         if (able > peers.size() / 2 || by.containsKey(PeerState.Role.LEADER)) {
             return Optional.empty();
         }

@@ -29,8 +29,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
 /**
- * One peer of the metadata group. Several may run in one process, each on its own directory and
- * port.
+ * A running peer of the metadata group. Several may run in one process, each with its own directory
+ * and port.
  */
 public final class MetadataPeer implements AutoCloseable {
 
@@ -60,7 +60,7 @@ public final class MetadataPeer implements AutoCloseable {
     }
 
     /**
-     * Starts a peer that ends the process when it can no longer be trusted.
+     * Starts a peer that ends the process if it can no longer be trusted.
      *
      * @throws StorageException as {@link #start(PeerConfig, Halt)}
      */
@@ -69,13 +69,13 @@ public final class MetadataPeer implements AutoCloseable {
     }
 
     /**
-     * Starts a peer. It listens when this returns; the group serves once a majority is up and has
-     * elected a leader, a second or two later. With an empty directory it is no part of that
-     * majority until it has been brought up to date, or until all peers are up and as empty.
+     * Starts a peer, which is listening when this returns. The group is available a second or two
+     * after a majority is running. A peer with an empty directory counts towards that majority only
+     * once it has been brought up to date, or once all peers are running and empty.
      *
      * @throws StorageException {@code IN_USE} if the address or the directory is taken, {@code
-     *     WRONG_CLUSTER} if the directory is another peer's, {@code WRONG_VERSION}, {@code CORRUPT}
-     *     or {@code IO} if its content cannot be used
+     *     WRONG_CLUSTER} if the directory belongs to another peer, {@code WRONG_VERSION}, {@code
+     *     CORRUPT} or {@code IO} if its content is unusable
      */
     public static MetadataPeer start(PeerConfig config, Halt halt) {
         return start(config, halt, Disk.REAL);
@@ -97,7 +97,7 @@ public final class MetadataPeer implements AutoCloseable {
             ElectionGuard guard =
                     new ElectionGuard(duties.lease(), new RolledBackPeers(config.id(), commits));
             RaftServer server = build(config, directory, machine, duties, guard);
-            directory.openedLog(); // not later: from its start on Ratis writes to the log
+            directory.openedLog(); // first: Ratis writes to the log as soon as it starts
             server.start();
 
             Runnable begin = () -> duties.start(guard.around(server), machine.tables());
@@ -117,12 +117,12 @@ public final class MetadataPeer implements AutoCloseable {
         }
     }
 
-    /** Loads the native code of the tables, so that a peer starts sooner. */
+    /** Preloads RocksDB's native library, so that a peer starts sooner. */
     public static void link() {
         LiveTables.link();
     }
 
-    /** Binds it for a moment: what Ratis throws later names no cause that one could read. */
+    /** Binds the address briefly, because Ratis' own bind failure has no readable cause. */
     private static void checkAddress(HostPort address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -154,7 +154,7 @@ public final class MetadataPeer implements AutoCloseable {
                         .setStateMachine(machine)
                         .setOption(StartupOption.RECOVER);
         if (!directory.wasEmpty()) {
-            // Only where the log does not say yet who is in the group.
+            // Used only while the log has no configuration entry.
             builder.setGroup(
                     Group.of(
                             directory.owner().peers().stream().map(PeerAddress::address).toList()));
@@ -174,37 +174,41 @@ public final class MetadataPeer implements AutoCloseable {
                 ErrorCode.IO, "metadata peer " + config.id() + " cannot start: " + Reason.of(e), e);
     }
 
-    /** Shows how this peer is and, while it leads, how the cluster is, until that is closed. */
+    /**
+     * Exports this peer's metrics, and the cluster's while it leads, until the result is closed.
+     */
     public Export showIn(Metrics metrics) {
         return new PeerMetrics(metrics, config.id(), config.directory(), server, this::leads);
     }
 
-    /** Where it listens. */
+    /** Returns the address on which this peer listens. */
     public HostPort address() {
         return config.self().address();
     }
 
-    /** Whether it leads the group now. */
+    /** Returns whether this peer is the leader. */
     public boolean leads() {
         return duties.leads();
     }
 
-    /** Whether it is part of the group's majority; one that began with an empty disk is not yet. */
+    /**
+     * Returns whether this peer has a vote. After an empty start it has none until it has joined.
+     */
     public boolean isMember() {
         return admission.map(GroupJoiner::hasJoined).orElse(true);
     }
 
-    /** For tests that take part in its elections. */
+    /** For tests that inspect elections. */
     ElectionGuard guard() {
         return guard;
     }
 
-    /** For tests that close it behind the peer's back. */
+    /** For tests that inspect or close the Ratis server. */
     RaftServer server() {
         return server;
     }
 
-    /** Takes its time to finish what it has begun: about a second. */
+    /** Shuts the peer down cleanly, which takes about a second. */
     @Override
     public void close() {
         admission.ifPresent(GroupJoiner::close);

@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A metadata peer: {@code id@host:port}.
+ * The name and address of a metadata peer, written as {@code id@host:port}.
  *
- * @param id for people, 1 to 63 of {@code a-z 0-9 -}; unique in the group
- * @param address where it listens for peers and clients
+ * @param id a name that is unique in the group: 1 to 63 characters of {@code a-z 0-9 -}
+ * @param address where the peer listens for other peers and for clients
  */
 public record PeerAddress(String id, HostPort address) {
 
@@ -30,7 +30,7 @@ public record PeerAddress(String id, HostPort address) {
     /**
      * Parses {@code id@host:port,id@host:port,...}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static List<PeerAddress> parseList(String text) {
         return Arrays.stream(text.split(",", -1)).map(PeerAddress::parse).toList();
@@ -39,7 +39,7 @@ public record PeerAddress(String id, HostPort address) {
     /**
      * Parses {@code id@host:port}.
      *
-     * @throws IllegalArgumentException naming what is wrong
+     * @throws IllegalArgumentException if the text is malformed
      */
     public static PeerAddress parse(String text) {
         Matcher parts = PEER.matcher(text.strip());
@@ -49,7 +49,7 @@ public record PeerAddress(String id, HostPort address) {
         return new PeerAddress(parts.group(1), HostPort.parse(parts.group(2)));
     }
 
-    /** The list as {@link #parseList} takes it. */
+    /** The inverse of {@link #parseList}. */
     static String format(List<PeerAddress> peers) {
         return peers.stream().map(PeerAddress::toString).collect(joining(","));
     }

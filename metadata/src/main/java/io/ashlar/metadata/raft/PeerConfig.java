@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * How a metadata peer runs.
+ * The configuration of a metadata peer.
  *
- * @param id which of {@code peers} this one is
- * @param peers the whole group, this one included; 1, 3 or 5
- * @param directory its own: log, tables and snapshots
+ * @param id this peer's id in {@code peers}
+ * @param peers all peers of the group, including this one: 1, 3 or 5
+ * @param directory holds this peer's log, tables and snapshots
  * @param sessionTerm how long a server's session lasts without a heartbeat; at least 100 ms
- * @param snapshotEvery log entries between snapshots
- * @param keepEntries log entries kept behind a snapshot, for peers that lag a little
- * @param tls how it proves itself to other peers and to clients, and they to it
+ * @param snapshotEvery the number of log entries between snapshots
+ * @param keepEntries the number of log entries kept when the log is purged, for lagging peers
+ * @param tls the files for mutual TLS with other peers and with clients
  */
 public record PeerConfig(
         String id,
@@ -28,10 +28,10 @@ public record PeerConfig(
         long keepEntries,
         Optional<TlsFiles> tls) {
 
-    /** How long a session lasts unless told otherwise. */
+    /** The default session timeout. */
     public static final Duration DEFAULT_SESSION_TERM = Duration.ofSeconds(2);
 
-    /** Checks that the id is one of the peers, and that these are distinct. */
+    /** Checks that the peers are distinct and include {@code id}. */
     public PeerConfig {
         peers = List.copyOf(peers);
         Set<Object> seen = new HashSet<>();
@@ -51,12 +51,12 @@ public record PeerConfig(
     }
 
     /**
-     * With default terms and limits.
+     * Returns a configuration with the default session term and log limits.
      *
      * @param peers as {@code id@host:port,...}
      */
     public static PeerConfig of(String id, String peers, Path directory) {
-        // 10,000 entries kept: fewer invite RATIS-2500, and a short absence costs no snapshot.
+        // Keep 10,000 entries: fewer risk RATIS-2500, and a snapshot after each short outage.
         return new PeerConfig(
                 id,
                 PeerAddress.parseList(peers),
@@ -67,22 +67,22 @@ public record PeerConfig(
                 Optional.empty());
     }
 
-    /** With another session term. */
+    /** Returns a copy with another session term. */
     public PeerConfig withSessionTerm(Duration term) {
         return new PeerConfig(id, peers, directory, term, snapshotEvery, keepEntries, tls);
     }
 
-    /** With other numbers of log entries. */
+    /** Returns a copy with another snapshot interval and number of kept entries. */
     public PeerConfig withLog(long snapshotAfter, long keep) {
         return new PeerConfig(id, peers, directory, sessionTerm, snapshotAfter, keep, tls);
     }
 
-    /** With TLS, or without. */
+    /** Returns a copy with other TLS files, or without TLS. */
     public PeerConfig withTls(Optional<TlsFiles> files) {
         return new PeerConfig(id, peers, directory, sessionTerm, snapshotEvery, keepEntries, files);
     }
 
-    /** This peer. */
+    /** Returns this peer's entry in {@code peers}. */
     PeerAddress self() {
         return peers.stream().filter(p -> p.id().equals(id)).findFirst().orElseThrow();
     }

@@ -24,10 +24,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The directory of one peer, locked while this is open. The file {@code peer} in it says whose it
- * is; another peer must not run on its log. The file {@code new} is there until the log counts: one
- * that was left with it is begun again. The file {@code running} is there until the peer has closed
- * its log.
+ * The directory of one peer, locked while this object is open. It has three marker files. {@code
+ * peer} names the owner, so that no other peer runs on this log. {@code new} exists until the peer
+ * has joined its group; a directory that has it is wiped at the next start. {@code running} exists
+ * until the log is closed cleanly.
  */
 final class PeerDirectory implements AutoCloseable {
 
@@ -69,9 +69,9 @@ final class PeerDirectory implements AutoCloseable {
     }
 
     /**
-     * The directory of a peer that does not run, as it was left.
+     * Opens the directory of a stopped peer, for offline commands.
      *
-     * @throws StorageException {@code NOT_FOUND} if no log has begun there
+     * @throws StorageException {@code NOT_FOUND} if it holds no log
      */
     static PeerDirectory openExisting(Path directory) {
         try {
@@ -127,7 +127,7 @@ final class PeerDirectory implements AutoCloseable {
         }
         boolean empty = Files.exists(directory.resolve(NEW)) || !Files.isDirectory(log(directory));
         if (empty) {
-            // 1. nothing here counts, 2. what an earlier attempt left is gone, 3. it is ours.
+            // 1. Mark the directory as new. 2. Delete an earlier attempt. 3. Record the owner.
             DurableFile.replace(directory.resolve(NEW), "");
             for (String leftover : List.of("raft", "tables", KnownCommits.FILE)) {
                 FileTree.delete(directory.resolve(leftover));
@@ -149,18 +149,18 @@ final class PeerDirectory implements AutoCloseable {
                 .formatted(config.directory(), owner.self(), config.self(), advice);
     }
 
-    /** Where Ratis keeps log, term and vote. */
+    /** Returns the directory in which Ratis keeps the log, term and vote. */
     static Path log(Path directory) {
         return directory.resolve("raft").resolve(Group.ID.getUuid().toString());
     }
 
-    /** The content of the file {@code peer}. */
+    /** Returns the content of the file {@code peer}. */
     static String text(PeerConfig config) {
         return "%s\nid %s\npeers %s\n"
                 .formatted(FORMAT, config.id(), PeerAddress.format(config.peers()));
     }
 
-    /** Whose directory it is; empty if nobody's yet. */
+    /** Reads the directory's owner; empty if it has none yet. */
     private static Optional<PeerConfig> owner(Path directory) throws IOException {
         Path file = directory.resolve(PEER);
         if (!Files.exists(file)) {
@@ -185,32 +185,32 @@ final class PeerDirectory implements AutoCloseable {
         }
     }
 
-    /** The peer with the group as it was when its log began. */
+    /** Returns the owner, with the list of peers from when its log was created. */
     PeerConfig owner() {
         return owner;
     }
 
-    /** Whether the disk held nothing that a group could have counted on. */
+    /** Returns whether the directory held no state on which a group could have relied. */
     boolean wasEmpty() {
         return empty;
     }
 
-    /** Whether the log may end in the middle of a write: its last process did not close it. */
+    /** Returns whether the log may end in a torn write, because it was not closed cleanly. */
     boolean mayBeTorn() {
         return torn;
     }
 
-    /** The log was checked, and is written to from here on. */
+    /** Records that the log was checked and is about to be written. */
     void openedLog() throws IOException {
         DurableFile.replace(directory.resolve(RUNNING), "");
     }
 
-    /** The log is closed. */
+    /** Records a clean shutdown. */
     void closedLog() throws IOException {
         Files.deleteIfExists(directory.resolve(RUNNING));
     }
 
-    /** From now on what the log holds counts, and is kept. */
+    /** Records that the peer is a member, so that a restart keeps its log. */
     void markJoined() throws IOException {
         Files.delete(directory.resolve(NEW));
         DurableFile.syncNames(directory);

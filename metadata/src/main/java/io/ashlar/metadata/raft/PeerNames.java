@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What people call the peers. A log names addresses only; one that came into the group after this
- * peer was configured has no other name here.
+ * Maps addresses to peer ids. The log holds only addresses, so a peer that joined after this one
+ * was configured is known by its address alone.
  */
 record PeerNames(List<PeerAddress> known) {
 
-    /** The id, else the address. */
+    /** Returns the peer's id, or its address if the id is unknown. */
     String id(HostPort address) {
         return known(address).map(PeerAddress::id).orElseGet(address::toString);
     }
 
-    /** {@code id@host:port}, else the address; in the order of the configuration. */
+    /** Returns {@code id@host:port} or the address of each member, in the configured order. */
     List<String> of(Collection<HostPort> members) {
         return members.stream()
                 .map(address ->

@@ -3,36 +3,36 @@ package io.ashlar.metadata.raft;
 import io.ashlar.common.config.HostPort;
 
 /**
- * A metadata peer as it describes itself.
+ * The state that a metadata peer reports.
  *
  * @param address where it listens
- * @param role what it does
- * @param behind how many committed entries it lacks; 0 if nobody leads
- * @param says the same for people
+ * @param role its role in the group
+ * @param behind how many committed entries it lacks; 0 if there is no leader
+ * @param says a human-readable description of the state
  */
 public record PeerState(HostPort address, Role role, long behind, String says) {
 
-    /** What a peer does in its group. */
+    /** A peer's role in its group, or the reason why that is unknown. */
     public enum Role {
         LEADER,
         FOLLOWER,
-        /** Runs with an empty disk: it has no vote until it is brought up to date. */
+        /** Started with an empty directory. It has no vote until it is brought up to date. */
         NEW,
-        /** Has not said yet what it does. */
+        /** Has not answered the query yet. */
         BUSY,
-        /** Its machine accepts connections, and its process says nothing: it is frozen. */
+        /** Its machine accepts connections, but the process does not respond: it is frozen. */
         SILENT,
-        /** It and who asks do not trust each other's certificates. */
+        /** The TLS handshake with it fails. */
         REFUSING,
         UNREACHABLE
     }
 
-    /** Whether it answers. */
+    /** Returns whether the peer answered. */
     public boolean isReachable() {
         return role == Role.LEADER || role == Role.FOLLOWER || role == Role.NEW;
     }
 
-    /** Whether it has what the leader had committed a moment ago. */
+    /** Returns whether the peer has all entries that the leader reported as committed. */
     public boolean isCaughtUp() {
         return role == Role.LEADER || (role == Role.FOLLOWER && behind == 0);
     }

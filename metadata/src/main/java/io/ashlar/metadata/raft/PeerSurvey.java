@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Asks metadata peers what they do, all at once, and those that their logs name. It can be read at
- * any time; who has not answered yet is busy. Thread-safe.
+ * A concurrent query of the state of all metadata peers, including those that only the answers
+ * name. It can be read at any time; a peer that has not answered yet is {@code BUSY}. Thread-safe.
  */
 public final class PeerSurvey {
 
@@ -25,14 +25,14 @@ public final class PeerSurvey {
     private int inFlight;
     private boolean confirmed;
 
-    /** Begins to ask. */
+    /** Starts the queries. */
     PeerSurvey(Collection<HostPort> known, Function<HostPort, GroupInfo> ask) {
         this.known = List.copyOf(known);
         this.ask = ask;
         askAlso(known);
     }
 
-    /** Begins to ask the same once more. */
+    /** Starts a new round of queries to the same peers. */
     public PeerSurvey again() {
         return new PeerSurvey(known, ask);
     }
@@ -54,7 +54,7 @@ public final class PeerSurvey {
 
     private void begin(HostPort peer) {
         inFlight++;
-        // Not a virtual one: the first calls load classes, which keeps its carrier.
+        // A platform thread: the first calls load classes, which would pin a carrier thread.
         Thread.ofPlatform()
                 .daemon()
                 .name("survey-" + peer)
@@ -62,8 +62,8 @@ public final class PeerSurvey {
     }
 
     /**
-     * Who said that it leads while most others say nothing. By now, a second later, it may have
-     * noticed that itself.
+     * Returns a peer that claims to lead although most peers have not answered. It is queried
+     * again, because it may have stepped down in the meantime.
      */
     private Optional<HostPort> leaderWithoutMajority() {
         long members = infos.values().stream().filter(GroupInfo.Member.class::isInstance).count();
@@ -83,12 +83,14 @@ public final class PeerSurvey {
                         : List.of());
     }
 
-    /** Completes, with true, when all have answered, or will not. */
+    /**
+     * Returns a future that completes with true when every query has been answered or has failed.
+     */
     public CompletableFuture<Boolean> over() {
         return over.copy();
     }
 
-    /** What they have said when it is over, or after this time. */
+    /** Returns the answers once all queries have ended, or after the timeout. */
     Map<HostPort, GroupInfo> infos(long seconds) {
         var _ = over().completeOnTimeout(false, seconds, TimeUnit.SECONDS).join();
         return infos();
@@ -98,7 +100,7 @@ public final class PeerSurvey {
         return Map.copyOf(infos);
     }
 
-    /** What each has said until now, by address. */
+    /** Returns the states known so far, sorted by address. */
     public List<PeerState> peers() {
         Map<HostPort, GroupInfo> current = infos();
         long committed =

@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Once a second, on a thread of its own: saves the {@link KnownCommits}, and halts this peer if it
- * is the clone of one that runs. The group talks to the original then, and never reaches the clone.
+ * Runs once a second on its own thread. It saves the {@link KnownCommits}, and halts this peer if
+ * it is a clone of a running peer. The sign of a clone is that the group hears from its address but
+ * never reaches this process.
  */
 final class PeerWatchdog implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerWatchdog.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** In a row. One may be of this peer's previous process, whose messages were delayed. */
+    /** Consecutive sightings. A single one may be a delayed message of the previous process. */
     private static final int SIGHTINGS = 3;
 
     private final PeerConfig config;
@@ -40,7 +41,7 @@ final class PeerWatchdog implements AutoCloseable {
     private boolean saveFailed;
 
     /**
-     * Begins to watch.
+     * Starts the thread.
      *
      * @param reached whether a leader has reached this process
      */
@@ -61,7 +62,7 @@ final class PeerWatchdog implements AutoCloseable {
     private void run() {
         boolean original = false;
         int sightings = 0;
-        // An ordinary start is over by then, and asks nothing.
+        // After this delay an ordinary start has been reached by a leader, and queries no peer.
         LockSupport.parkNanos(PERIOD_NANOS);
         while (!closed) {
             LockSupport.parkNanos(PERIOD_NANOS);

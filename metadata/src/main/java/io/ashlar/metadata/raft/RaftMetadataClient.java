@@ -48,18 +48,18 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The metadata group as seen from anywhere: finds the leader, follows it, and repeats what a leader
- * change interrupted until the call's time is over. For any number of threads.
+ * The client of the metadata group. It finds and follows the leader, and retries calls that a
+ * leader change interrupts until their deadline. Thread-safe.
  */
 public final class RaftMetadataClient implements MetadataClient {
 
-    /** How long a call may take unless told otherwise. */
+    /** The default deadline of a call. */
     public static final Duration DEFAULT_LIMIT = Duration.ofSeconds(10);
 
-    /** How often a command is planned anew because others got in between. */
+    /** How often a command is planned again after conflicts with concurrent changes. */
     private static final int MAX_PLANS = 64;
 
-    /** Between the rounds of a read that the located leader does not answer. */
+    /** The backoff between attempts of a read that the located leader does not answer. */
     private static final Duration FIRST_RETRY = Duration.ofMillis(10);
 
     private static final Duration LONGEST_RETRY = Duration.ofMillis(250);
@@ -77,16 +77,17 @@ public final class RaftMetadataClient implements MetadataClient {
     private final RequestBatcher<Ask> reads = new RequestBatcher<>(this::readAll);
     private volatile Optional<Meter> requests = Optional.empty();
 
-    /** A client that talks plainly. */
+    /** Creates a client without TLS. */
     public RaftMetadataClient(List<HostPort> peers, Duration limit) {
         this(peers, limit, Optional.empty());
     }
 
     /**
-     * A client of the group with these peers; one that answers is enough. Connects when used.
+     * Creates a client, which connects on first use. One reachable peer is enough to find the
+     * group.
      *
-     * @param limit how long a call may take, about
-     * @param tls needed if the group talks over TLS
+     * @param limit the approximate deadline of each call
+     * @param tls required if the group uses TLS
      */
     public RaftMetadataClient(List<HostPort> peers, Duration limit, Optional<TlsFiles> tls) {
         this(peers, limit, tls, Optional.empty());
@@ -122,9 +123,9 @@ public final class RaftMetadataClient implements MetadataClient {
     }
 
     /**
-     * The client of a storage server. It remembers in the server's directory how far the tables
-     * have come. Calls to a group with older tables fail with {@code UNAVAILABLE} and have no
-     * effect.
+     * Creates the client of a storage server. It records the newest log entry that it has seen in
+     * the server's directory. Calls to a group that lacks this entry fail with {@code UNAVAILABLE}
+     * and have no effect.
      *
      * @throws StorageException {@code IO} if that record cannot be read
      */
@@ -135,10 +136,10 @@ public final class RaftMetadataClient implements MetadataClient {
     }
 
     /**
-     * A client with the default limit.
+     * Creates a client with the default deadline.
      *
      * @param peers as {@code host:port,host:port,...}
-     * @throws IllegalArgumentException if that is no list of addresses
+     * @throws IllegalArgumentException if the list is malformed
      */
     public static RaftMetadataClient connect(String peers) {
         return new RaftMetadataClient(
@@ -149,12 +150,12 @@ public final class RaftMetadataClient implements MetadataClient {
                 DEFAULT_LIMIT);
     }
 
-    /** Loads the transport's native code ahead of its first use, so that a server starts sooner. */
+    /** Preloads the transport's native library, so that a server starts sooner. */
     public static void link() {
-        var _ = ByteStreams.channel("localhost:1", Optional.empty()); // a builder connects nowhere
+        var _ = ByteStreams.channel("localhost:1", Optional.empty()); // a builder does not connect
     }
 
-    /** Counts each request from now on, retries included, but for heartbeats on their stream. */
+    /** Counts every request from now on, including retries but not streamed heartbeats. */
     public void countIn(Metrics metrics) {
         requests = Optional.of(metrics.registry().meter("metadata.client.requests"));
     }
@@ -168,7 +169,7 @@ public final class RaftMetadataClient implements MetadataClient {
             Optional<Reply> batched = batching ? writes.send(command) : Optional.empty();
             Reply reply = batched.orElseGet(() -> write(List.of(command)).getFirst());
             if (reply instanceof Reply.Unchanged) {
-                batching = false; // a leader of an earlier version says so of every batch
+                batching = false; // a leader of an earlier version gives this reply to every batch
                 reply = read(new Ask.Decide(command));
             }
             if (reply instanceof Reply.Answered(Answer answer)) {
@@ -180,7 +181,7 @@ public final class RaftMetadataClient implements MetadataClient {
                 ErrorCode.CONFLICT, "concurrent changes conflicted with this command; try again");
     }
 
-    /** For a moment, so that those who were in each other's way do not meet again. */
+    /** Sleeps for up to 20 ms at random, so that conflicting callers do not collide again. */
     private static void pauseBriefly() {
         LockSupport.parkNanos(
                 ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(20)));
@@ -222,7 +223,7 @@ public final class RaftMetadataClient implements MetadataClient {
         };
     }
 
-    /** The replies to the first commands, at least to one. */
+    /** Sends commands, and returns the replies to a non-empty prefix of them. */
     private List<Reply> write(List<Command> commands) {
         Message message = message(BatchCodec.ofCommands(commands));
         while (true) {
@@ -237,7 +238,7 @@ public final class RaftMetadataClient implements MetadataClient {
                 }
                 throw unavailable(e);
             } catch (LeaderSteppingDownException e) {
-                // It did nothing; its successor will. Ratis does not retry this by itself.
+                // The command had no effect, and Ratis does not retry it with the next leader.
                 if (limit.isExpired()) {
                     throw unavailable(e);
                 }
@@ -253,7 +254,7 @@ public final class RaftMetadataClient implements MetadataClient {
         return batched.orElseGet(() -> readAll(List.of(ask)).getFirst());
     }
 
-    /** Reads at the leader: a peer that only follows says so, and then it is located first. */
+    /** Reads from the leader. If a follower replies instead, locates the leader and retries. */
     private List<Reply> readAll(List<Ask> asks) {
         Message message = message(BatchCodec.ofAsks(asks));
         Kind kind = kindOf(asks.getFirst());
@@ -274,7 +275,7 @@ public final class RaftMetadataClient implements MetadataClient {
             if (limit.isExpired()) {
                 throw unavailable(failure);
             }
-            if (round > 0) { // a leader can be located and still refuse reads
+            if (round > 0) { // a located leader may still refuse reads
                 LockSupport.parkNanos(backoff.next().toNanos());
             }
             try {
@@ -318,8 +319,8 @@ public final class RaftMetadataClient implements MetadataClient {
     }
 
     /**
-     * What went wrong, in words. Ratis prints requests, bytes and all, and the names of its
-     * classes; gRPC how long it waited, to the nanosecond.
+     * Summarizes a failure. The messages of Ratis and gRPC are unsuitable for users: they contain
+     * raw requests, class names and nanosecond timings.
      */
     private static String origin(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -11,24 +11,23 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** What differs from Ratis' defaults, and why (metadata/README.md has the measurements). */
+/** The Ratis settings of a peer that differ from the defaults, with their reasons. */
 final class RatisSettings {
 
-    /** Bounds one log entry; the largest event is a volume of 4,096 extents. */
+    /** The largest event is the creation of a volume with 4,096 extents. */
     static final SizeInBytes MAX_ENTRY_SIZE = SizeInBytes.valueOf("4MB");
 
     private RatisSettings() {}
 
-    /** Those of a peer. */
     static RaftProperties peer(PeerConfig config) {
         RaftProperties p = new RaftProperties();
         RaftConfigKeys.Rpc.setType(p, new CarefulRpc());
         RaftServerConfigKeys.setStorageDir(p, List.of(config.directory().resolve("raft").toFile()));
-        // Whoever stops a machine or a process for a while finds it running when it goes on. Ratis
-        // would close the peer; its log, term and leases are as good as after any other silence.
+        // Ratis would close the peer after a long pause, such as a suspended machine. That is not
+        // needed: to Raft, a pause is the same as a network outage.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(3650, TimeUnit.DAYS));
 
-        // Only the address that was configured, never the wildcard.
+        // Listen only on the configured address, never on the wildcard.
         GrpcConfigKeys.Server.setHost(p, config.self().address().host());
         GrpcConfigKeys.Server.setPort(p, config.self().address().port());
         GrpcConfigKeys.Server.setBossGroupSize(p, 1);
@@ -41,7 +40,7 @@ final class RatisSettings {
     }
 
     private static void elections(RaftProperties p) {
-        // Shorter ones cause elections of their own on a busy machine.
+        // Shorter timeouts cause spurious elections on a busy machine.
         RaftServerConfigKeys.Rpc.setTimeoutMin(p, millis(500));
         RaftServerConfigKeys.Rpc.setTimeoutMax(p, millis(1000));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(p, millis(500));
@@ -50,7 +49,7 @@ final class RatisSettings {
 
     private static void reads(RaftProperties p) {
         RaftServerConfigKeys.Read.setOption(p, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        // Saves the round to the followers while the lease is good.
+        // Saves a round trip to the followers while the lease is valid.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(p, true);
         RaftServerConfigKeys.Read.setTimeout(p, millis(2000));
     }
@@ -61,18 +60,18 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf("16MB"));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(p, MAX_ENTRY_SIZE);
-        // Must exceed an entry.
+        // Must be larger than the largest entry.
         RaftServerConfigKeys.Log.setWriteBufferSize(p, SizeInBytes.valueOf("5MB"));
         RaftServerConfigKeys.Log.setForceSyncNum(p, LogFile.MAX_UNSYNCED_ENTRIES);
         RaftServerConfigKeys.Write.setElementLimit(p, 1024);
         RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf("16MB"));
-        // Nobody sends a call again after its limit.
+        // Clients do not repeat a call after its deadline.
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 p, millis(2 * (int) RaftMetadataClient.DEFAULT_LIMIT.toMillis()));
-        // An entry of its own for every commit index: 40 % of the throughput, for nothing here.
+        // An extra entry for every commit index costs 40 % of the throughput, and is not needed.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
-        // With it, a peer answers entries that are sent again as if it had written all of them, if
-        // it is still writing the first: the leader counts what is nowhere.
+        // If enabled, a follower that is still writing the first of several resent entries
+        // acknowledges all of them, and the leader counts copies that do not exist.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, false);
     }
 
@@ -80,14 +79,13 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(p, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(p, config.snapshotEvery());
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(p, CheckpointStorage.RETAINED);
-        // A peer that is away must not let the log of the others grow without bound.
+        // An unreachable peer must not make the other peers' logs grow without bound.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(p, config.keepEntries());
         RaftServerConfigKeys.Log.setPurgeGap(p, (int) Math.min(1024, config.snapshotEvery()));
-        // Nothing else holds a sender back: all of these may be in memory at once. Of a snapshot
-        // with
-        // more chunks the rest waits for answers, and if the peer is away then, for all time-outs
-        // together: 20 s.
+        // The only limit on a snapshot's sender: all these chunks may be in memory at once. Further
+        // chunks wait for replies. If the receiver is gone, they wait for the sum of the timeouts,
+        // 20 s.
         GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, 256);
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(p, millis(80));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf("64KB"));

@@ -22,9 +22,9 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Puts Ratis' metrics into the process's own registry, so that there is one JMX domain for all.
- * Ratis finds this class as a service and makes one for the process; its own modules for the
- * purpose do not work with the Dropwizard version here.
+ * Puts Ratis' metrics into the process's own registry, so that all metrics share one JMX domain.
+ * Ratis loads this class as a service, once per process. Its own Dropwizard modules do not work
+ * with the version that Ashlar uses.
  */
 public final class SharedRegistries extends MetricRegistries {
 
@@ -32,10 +32,10 @@ public final class SharedRegistries extends MetricRegistries {
 
     private final Map<MetricRegistryInfo, Counted> registries = new HashMap<>();
 
-    /** For Ratis. */
+    /** Called by the service loader. */
     public SharedRegistries() {}
 
-    /** Where the metrics of peers and clients go that are started from now on. */
+    /** Sets the registry for the peers and clients that start from now on. */
     public static void into(Metrics metrics) {
         shared = metrics.registry();
     }
@@ -112,7 +112,7 @@ public final class SharedRegistries extends MetricRegistries {
 
         @Override
         public Timekeeper timer(String metric) {
-            // The default reservoir is the hottest code of an idle group.
+            // The default reservoir would be the hottest code of an idle group.
             Timer timer = target.timer(name(metric), () -> new Timer(new UniformReservoir(128)));
             return () -> timer.time()::stop;
         }

@@ -10,14 +10,16 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many losses a metadata group bears: it goes on while more than half of its peers do.
+ * The fault tolerance of a metadata group, which is available while more than half of its peers
+ * are.
  *
- * @param peers how many it has
- * @param silent those of them that do not count now: they do not answer, or have an empty disk
+ * @param peers the number of members
+ * @param silent the members that do not count now, because they are unreachable or have an empty
+ *     directory
  */
 public record Strength(int peers, List<HostPort> silent) {
 
-    /** That of a group whose peers say this. */
+    /** Computes it from the peers' answers. */
     static Strength of(List<RaftPeer> peers, Map<HostPort, GroupInfo> infos) {
         return new Strength(
                 peers.size(),
@@ -27,24 +29,24 @@ public record Strength(int peers, List<HostPort> silent) {
                         .toList());
     }
 
-    /** Whether it has a vote; one that is only busy may answer yet. */
+    /** Returns whether a peer can vote. A busy peer may still answer. */
     private static boolean counts(@Nullable GroupInfo peerInfo) {
         return peerInfo instanceof GroupInfo.Member
                 || (peerInfo instanceof GroupInfo.Unavailable unavailable
                         && unavailable.role() == PeerState.Role.BUSY);
     }
 
-    /** Those that do not count, for people. */
+    /** Lists the members that do not count, for messages. */
     String absent() {
         return silent.stream().map(HostPort::toString).collect(Collectors.joining(", "));
     }
 
-    /** How many more it can lose and go on; negative if it stands still. */
+    /** Returns how many more peers may fail; negative if the group is unavailable. */
     public int spare() {
         return (peers - 1) / 2 - silent.size();
     }
 
-    /** What people should know before they rely on it, with the remedy; empty if all is well. */
+    /** Returns a warning with its remedy if fault tolerance is reduced, or the size is even. */
     public Optional<String> risk() {
         if (peers == 1) {
             return Optional.of(

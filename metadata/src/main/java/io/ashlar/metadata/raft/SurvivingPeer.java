@@ -30,13 +30,12 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.AtomicFileOutputStream;
 
 /**
- * The directory of a stopped peer whose group has lost its majority for ever. By its log the peer
- * still waits for the others; {@link #goOnAlone} makes it a group of its own, into which new peers
- * can come.
+ * The directory of a stopped peer whose group has permanently lost its majority. {@link #goOnAlone}
+ * turns the peer into a group of one, which new peers can then join.
  */
 public final class SurvivingPeer implements AutoCloseable {
 
-    /** Ratis' file with the newest configuration that was applied. */
+    /** Ratis' file with the newest applied configuration. */
     static final String CONFIGURATION = "raft-meta.conf";
 
     /** Ratis' file with the term and the vote. */
@@ -53,10 +52,10 @@ public final class SurvivingPeer implements AutoCloseable {
     }
 
     /**
-     * Opens it, and reads how far its log goes. Changes nothing.
+     * Opens the directory and finds the end of its log, without changing the log.
      *
-     * @throws StorageException {@code NOT_FOUND} if no log is there, {@code IN_USE} if the peer
-     *     runs, {@code IO} or {@code CORRUPT} if the log cannot be read
+     * @throws StorageException {@code NOT_FOUND} if it has no log, {@code IN_USE} if the peer is
+     *     running, {@code IO} or {@code CORRUPT} if the log cannot be read
      */
     public static SurvivingPeer open(Path directory) {
         PeerDirectory left = PeerDirectory.openExisting(directory);
@@ -78,41 +77,43 @@ public final class SurvivingPeer implements AutoCloseable {
                 .orElse(TermIndex.INITIAL_VALUE);
     }
 
-    /** Which peer it is. */
+    /** Returns the peer's id. */
     public String id() {
         return directory.owner().id();
     }
 
-    /** Where it listens. */
+    /** Returns the peer's address. */
     public HostPort address() {
         return directory.owner().self().address();
     }
 
-    /** The term of its last entry: of several survivors the one with the highest knows most. */
+    /**
+     * Returns the term of the last entry. The survivor with the highest term is the most recent.
+     */
     public long lastTerm() {
         return end.getTerm();
     }
 
-    /** The index of its last entry: it decides among equal terms. */
+    /** Returns the index of the last entry, which decides between survivors with equal terms. */
     public long lastIndex() {
         return end.getIndex();
     }
 
     /**
-     * Makes the peer the only one of its group. Started again, it leads at once, with all that its
-     * log holds up to the first damaged entry.
+     * Makes the peer the only member of its group. At its next start it becomes the leader, with
+     * its log up to the first damaged entry.
      *
-     * @throws StorageException {@code IO} if that cannot be written; it can be done again then
+     * @throws StorageException {@code IO} if the change cannot be written; it may then be repeated
      */
     public void goOnAlone() {
         goOnAlone(Instant.now());
     }
 
-    /** Servers may have seen a generation that this directory has not; it began before now. */
+    /** Uses the clock, so the new generation also exceeds any that only servers have seen. */
     void goOnAlone(Instant now) {
         try {
             new LogFiles(log, Disk.REAL).truncateAtDamage();
-            // The other peers may have committed what is given up here.
+            // The other peers may have committed entries that are discarded here.
             DurableFile.replace(directory.owner().directory().resolve(KnownCommits.FILE), "");
             long next = Generation.termAfter(Math.max(term(), end.getTerm()));
             elect(log, Math.max(next, Generation.termAt(now)), address());
@@ -131,18 +132,18 @@ public final class SurvivingPeer implements AutoCloseable {
         return term.find() ? Long.parseLong(term.group(1)) : 0;
     }
 
-    /** As if the peer had voted for itself in that term, and won. */
+    /** Writes the term and vote as if the peer had won an election in that term. */
     static void elect(Path log, long term, HostPort address) throws IOException {
         DurableFile.replace(
                 log.resolve("current").resolve(TERM_AND_VOTE),
                 "term=" + term + "\nvotedFor=" + Group.peerId(address) + "\n");
     }
 
-    /** Makes a peer, whose log ends there, the only one of its group. */
+    /** Writes a configuration with this peer as the only member, after the entry {@code end}. */
     static void writeSinglePeerConfiguration(Path log, TermIndex end, HostPort address) {
         RaftPeer self = Group.of(List.of(address)).getPeers().iterator().next();
-        // Ratis takes the configuration with the highest index, and begins its term by logging it
-        // again at the next one: this.
+        // Ratis uses the configuration with the highest index. It begins its term by logging that
+        // configuration again at the next index, which is this one.
         LogEntryProto entry =
                 LogEntryProto.newBuilder()
                         .setTerm(end.getTerm())

@@ -3,8 +3,8 @@ package io.ashlar.metadata.raft;
 import java.io.IOException;
 
 /**
- * How the leader tells a client through Ratis that a command would change nothing and was not
- * logged. Ratis carries its class name and makes another one on the client's side.
+ * Tells a client that its command would change nothing and was not logged. Ratis sends this class's
+ * name to the client and instantiates it there, so it must never be renamed or moved.
  */
 public final class Unchanged extends IOException {
 
@@ -14,7 +14,7 @@ public final class Unchanged extends IOException {
         this("the command changes nothing");
     }
 
-    /** For Ratis. */
+    /** Called by Ratis through reflection. */
     public Unchanged(String message) {
         super(message);
     }

@@ -1,7 +1,9 @@
 /**
- * The metadata group: a Ratis state machine over the catalog and the store, the peer that runs it,
- * and the client that finds the leader. The only importer of Ratis; what it adds to the catalog is
- * a log, a leader and its clock.
+ * The metadata group: a Raft group, built on Apache Ratis, that replicates the mapping tables.
+ * {@link io.ashlar.metadata.raft.MetadataPeer} runs a peer, and {@link
+ * io.ashlar.metadata.raft.RaftMetadataClient} talks to the leader. The other public types
+ * configure, inspect and recover a group. The subpackages are internal and never depend on this
+ * package. No code outside this package and its subpackages imports Ratis.
  */
 @NullMarked
 package io.ashlar.metadata.raft;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stopped group gets new addresses. Its peer m3 has missed the last change. */
+/** Changes the addresses of a stopped group, whose peer m3 has missed the last entry. */
 @Tag("long")
 class AddressChangeTest {
 

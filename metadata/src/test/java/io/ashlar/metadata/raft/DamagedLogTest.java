@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log whose process ended suddenly, and what its disk has made of it since. */
+/** Restarts a crashed peer whose log has been damaged in various ways. */
 @Tag("long")
 class DamagedLogTest {
 
@@ -41,7 +41,7 @@ class DamagedLogTest {
     void writeALog(@TempDir Path home) throws IOException {
         directory = home;
         int port = TestGroup.freePorts(1).getFirst();
-        // Nobody is expired: the log holds the registrations and little else.
+        // No session expires, so the log holds little more than the registrations.
         config =
                 PeerConfig.of("m1", "m1@127.0.0.1:" + port, directory)
                         .withSessionTerm(Duration.ofMinutes(1));
@@ -52,7 +52,7 @@ class DamagedLogTest {
                 TestGroup.await(() -> client.submit(register) instanceof Answer.Registered);
             }
         }
-        // A process that is killed makes no snapshot at its end.
+        // A killed process takes no final snapshot.
         Files.createFile(directory.resolve("running"));
         snapshots = PeerDirectory.log(directory).resolve("checkpoints");
         Files.move(snapshots, directory.resolve("made"));
@@ -125,7 +125,7 @@ class DamagedLogTest {
         assertEquals(SERVERS, servers(Disk.REAL));
     }
 
-    /** After a sync that failed, the kernel shows entries that it will not write any more. */
+    /** After a failed sync, the page cache holds entries that the kernel will never write. */
     @Test
     void isRewrittenBeforeItsEntriesCountAgain() throws IOException {
         List<String> synced = new ArrayList<>();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that no majority follows any more answers no read. */
+/** A leader that has lost its majority answers no read. */
 class DeposedLeaderTest {
 
     private static final String APPEND = "RaftServerImpl.appendEntries";
@@ -39,7 +39,7 @@ class DeposedLeaderTest {
         CodeInjectionForTesting.remove(APPEND);
     }
 
-    /** Past Ratis' check, as after it has once confirmed the commit index. */
+    /** Bypasses Ratis' check, as happens once Ratis has confirmed the commit index. */
     private static CompletableFuture<Reply> read(Division peer, Ask ask) {
         return peer.getStateMachine()
                 .query(Message.valueOf(ByteString.copyFrom(BatchCodec.ofAsks(List.of(ask)))))

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a group does when peers leave and come back. */
+/** Tests a group whose peers stop and restart. */
 class FailoverTest {
 
     private static void registerServers(RaftMetadataClient client) {
@@ -49,7 +49,7 @@ class FailoverTest {
                 .volumes().stream().map(VolumeRow::name).toList();
     }
 
-    /** The numbers that a pattern finds in the names of a peer's files. */
+    /** Returns the numbers that a pattern captures in the names of a peer's files. */
     private static List<Long> numbers(PeerConfig config, String directory, String pattern) {
         Path raft = config.directory().resolve("raft").resolve(Group.ID.getUuid().toString());
         Pattern number = Pattern.compile(pattern);
@@ -114,7 +114,7 @@ class FailoverTest {
             group.stop(away);
             long last = newestSnapshot(group.config(away));
             make(client, 0, 15);
-            // The log is cut by whole segments, and a new term begins one.
+            // The log is purged in whole segments, and a new term starts a segment.
             String leader = group.leader();
             group.stop(leader);
             group.start(leader);
@@ -123,7 +123,7 @@ class FailoverTest {
 
             group.start(away);
             TestGroup.await(() -> newestSnapshot(group.config(away)) > last + 15);
-            // The one that was away and one other are a majority: it must hold everything.
+            // The returned peer is now needed for a majority, so it must have every entry.
             String other =
                     Stream.of("m1", "m2", "m3")
                             .filter(id -> !id.equals(away))
@@ -174,7 +174,7 @@ class FailoverTest {
                 .orElseThrow();
     }
 
-    /** An earlier call with a long limit outlasts the short ones, and is answered in the end. */
+    /** An earlier call with a long deadline outlasts the short ones, and finally succeeds. */
     @Test
     void withoutAMajorityACallEndsAtItsLimit(@TempDir Path directory) {
         try (TestGroup group =

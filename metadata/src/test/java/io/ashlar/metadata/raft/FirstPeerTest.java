@@ -28,11 +28,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All peers lose their disks, and a copy of the tables begins the group anew. */
+/** All peers lose their disks, and the group restarts from a copy of the tables. */
 @Tag("long")
 class FirstPeerTest {
 
-    /** More rows than one answer has. */
+    /** More rows than fit into one reply. */
     private static final int VOLUMES = 250;
 
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
@@ -100,7 +100,7 @@ class FirstPeerTest {
         assertEquals(rows.size() + 3 + 1 + 1 + 1, copied().size());
     }
 
-    /** Somebody finds a disk again: peers vote only for whose log is as new as theirs. */
+    /** An old disk reappears. It must lose elections, which go to the most recent log. */
     @Test
     void aPeerOfTheOldGroupKnowsLess() {
         view(client.submit(createVolume("first", GIB, 3)));

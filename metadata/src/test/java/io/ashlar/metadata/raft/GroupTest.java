@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One group for all tests: each has volumes of its own. */
+/** Tests commands and queries against one shared group. Each test uses its own volumes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GroupTest {
 
@@ -43,7 +43,7 @@ class GroupTest {
 
     @BeforeAll
     void start(@TempDir Path directory) {
-        // Nobody sends heartbeats here.
+        // These tests send no heartbeats.
         group = new TestGroup(directory, c -> c.withSessionTerm(Duration.ofMinutes(1))).startAll();
         client = group.client();
         for (int n = 1; n <= 3; n++) {
@@ -75,7 +75,7 @@ class GroupTest {
 
     @Test
     void recordsClusterEventsOnceAllPeersSupportThem() {
-        // A leader asks the others what they know; until then nothing is written.
+        // Events are recorded only after the leader has learnt all peers' feature levels.
         TestGroup.await(() -> {
             client.submit(new Command.DrainServer(server(3), true));
             client.submit(new Command.DrainServer(server(3), false));
@@ -135,7 +135,7 @@ class GroupTest {
         assertTrue(entries >= 1 && entries < 36, entries + " entries");
     }
 
-    /** Refused until all peers have said what they can. */
+    /** The removal is refused until all peers have reported their feature levels. */
     private void removeAServer(int n) {
         TestGroup.await(() -> client.submit(register(n, 1)) instanceof Answer.Registered);
         Command expire = new Command.ExpireServer(server(n), 1);

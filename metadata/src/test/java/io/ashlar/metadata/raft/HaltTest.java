@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A peer that cannot follow the log must not go on. */
+/** A peer that cannot write or apply its log must halt. */
 class HaltTest {
 
     private final BlockingQueue<String> halts = new LinkedBlockingQueue<>();
@@ -158,7 +158,7 @@ class HaltTest {
         assertThrows(IOException.class, machine::takeSnapshot);
     }
 
-    /** Its first block: blocks that were read before are in memory. */
+    /** Corrupts the first block; blocks that were read earlier are cached in memory. */
     private static void rot(Path tables) throws IOException {
         try (Stream<Path> files = Files.list(tables)) {
             for (Path file : files.filter(f -> f.toString().endsWith(".sst")).toList()) {
@@ -169,7 +169,7 @@ class HaltTest {
         }
     }
 
-    /** Else it goes on to lead, and gives its files to new peers. */
+    /** Otherwise the peer would stay the leader, and send its corrupt files to new peers. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aCorruptTableFileHalts(boolean read, @TempDir Path directory) throws Exception {
@@ -210,7 +210,9 @@ class HaltTest {
         }
     }
 
-    /** An OutOfMemoryError, say: whoever comes to lead with it must still see sessions end. */
+    /**
+     * After an OutOfMemoryError, for example, the peer must still expire sessions when it leads.
+     */
     @Test
     void anErrorDoesNotEndTheDutiesOfAPeer(@TempDir Path directory) throws Exception {
         int port = TestGroup.freePorts(1).getFirst();

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Heartbeats on a stream: who answers them, and when they have to go the usual way. */
+/** Tests streamed heartbeats, and when they fall back to Ratis' client. */
 @Timeout(120)
 final class HeartbeatSenderTest {
     private static final Query.Heartbeat BEAT = new Query.Heartbeat(server(1), 1);

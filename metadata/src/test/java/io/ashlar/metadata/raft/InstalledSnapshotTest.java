@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a peer has received is as safe as what it wrote itself. */
+/** A received snapshot is as durable as one that the peer took itself. */
 @Tag("long")
 class InstalledSnapshotTest {
 
@@ -56,7 +56,7 @@ class InstalledSnapshotTest {
             group.awaitMember(lost);
 
             Path log = PeerDirectory.log(group.config(lost).directory());
-            // On a busy machine one may have been sent in part before.
+            // On a busy machine, an earlier transfer may have been interrupted.
             Path received =
                     synced.stream()
                             .filter(path -> log.resolve("tmp").equals(path.getParent()))

@@ -28,7 +28,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose connection breaks sends its snapshot from the beginning, each time. */
+/** A leader restarts a snapshot transfer from the beginning after each broken connection. */
 class InterruptedSnapshotTest {
 
     private static final int TERM = 1000;

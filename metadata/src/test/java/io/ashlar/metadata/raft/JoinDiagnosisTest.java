@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What keeps a peer from coming into a group, by what it says and for how long. */
+/** Tests the diagnosis of a peer that does not join, by its state and the time elapsed. */
 class JoinDiagnosisTest {
 
     private static final HostPort FIRST = new HostPort("h", 1);

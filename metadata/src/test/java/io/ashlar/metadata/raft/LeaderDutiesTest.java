@@ -16,7 +16,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** A leader looks many times a second until the log has what it found; it tells that once. */
+/** The leader sees the same fact on many polls, but logs it only once. */
 class LeaderDutiesTest {
 
     private static ServerRow process(long nonce) {

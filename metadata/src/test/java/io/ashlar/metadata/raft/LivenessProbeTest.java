@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a peer that does not greet is taken for. */
+/** Tests how a peer that fails the liveness probe is classified. */
 class LivenessProbeTest {
 
     private static final Logger LOG = LoggerFactory.getLogger(LivenessProbeTest.class);
@@ -56,7 +56,7 @@ class LivenessProbeTest {
         }
     }
 
-    /** Two dots: no name server is asked. */
+    /** The two dots make the name invalid, so no name server is queried. */
     @Test
     void anUnknownHostNameIsReportedAsSuch() {
         assertEquals(
@@ -65,7 +65,7 @@ class LivenessProbeTest {
                         .map(GroupInfo.Unavailable::why));
     }
 
-    /** Most peers are frozen: no answer can come, and it takes no ten seconds to see that. */
+    /** A frozen majority is recognized without waiting for the 10 s request timeout. */
     @Test
     void aFrozenMajorityIsAnObstacle() throws IOException {
         try (ServerSocket one = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());

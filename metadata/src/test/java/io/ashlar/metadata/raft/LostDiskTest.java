@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers whose disks are lost come back with nothing, and the group forgets nothing. */
+/** Peers that lost their disks rejoin with empty directories, and the group loses no data. */
 @Tag("long")
 class LostDiskTest {
 
@@ -35,7 +35,7 @@ class LostDiskTest {
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        // Snapshots soon, and no log behind them: a peer that comes back receives one.
+        // Frequent snapshots and no kept entries, so a returning peer receives a snapshot.
         group =
                 new TestGroup(
                         directory, c -> c.withSessionTerm(Duration.ofMinutes(1)).withLog(10, 0));
@@ -130,7 +130,7 @@ class LostDiskTest {
         assertEquals(3, peers().size());
         assertTrue(peers().stream().noneMatch(peer -> peer.contains(address.toString())));
 
-        // Now the new one is needed, and a client that was never told of it finds it.
+        // The new peer is now needed, and a client that was not configured with it finds it.
         group.stop(group.leader());
         assertEquals(List.of("first"), names(client));
         make("after");
@@ -143,7 +143,7 @@ class LostDiskTest {
             group.erase(lost);
             group.start(lost);
         }
-        // Two of three, and both empty: they must not begin anew.
+        // Two of three peers are empty. They must not form a new group.
         assertNobodyServes();
 
         try (SurvivingPeer last = SurvivingPeer.open(group.config("m1").directory())) {

@@ -43,7 +43,7 @@ class ManyCallersTest {
                 ExecutorService callers = Executors.newFixedThreadPool(CALLERS)) {
             TestGroup.await(
                     () -> client.submit(Cluster.register(1, 1)) instanceof Answer.Registered);
-            // Refused until all peers have said what they know.
+            // Refused until all peers have reported their feature levels.
             Command limited =
                     new Command.CreateVolume(
                             new UUID(1, 1),

@@ -121,7 +121,7 @@ class MembershipTest {
         String taken = refused(ErrorCode.INVALID, () -> membership.add(twin));
         assertTrue(taken.contains("an id other than"), taken);
 
-        // Started as the only one, it has begun a group of its own.
+        // It was started as the only peer, so it has formed its own group.
         PeerConfig alone = PeerConfig.of("m4", fourth.toString(), directory.resolve("alone"));
         try (MetadataPeer peer = MetadataPeer.start(alone, (why, cause) -> fail(why, cause))) {
             TestGroup.await(peer::leads);

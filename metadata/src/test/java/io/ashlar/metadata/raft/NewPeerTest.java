@@ -35,13 +35,13 @@ import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer counts when it has what the others have, and not before. */
+/** A new peer becomes a member only after it has caught up. */
 class NewPeerTest {
 
-    /** A leader that has no memory left whenever it is to send a snapshot. */
+    /** A transport whose leader runs out of memory whenever it should send a snapshot. */
     public static final class Exhausted implements RpcType {
 
-        /** For Ratis. */
+        /** Called by Ratis through reflection. */
         public Exhausted() {}
 
         @Override

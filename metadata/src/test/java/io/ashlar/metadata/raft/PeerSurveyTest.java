@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 
-/** What is made of what peers say. */
+/** Tests how the peers' answers are interpreted. */
 class PeerSurveyTest {
 
     private static final HostPort LEADER = new HostPort("127.0.0.1", 1);
@@ -19,7 +19,7 @@ class PeerSurveyTest {
     private static final HostPort THIRD = new HostPort("127.0.0.1", 3);
     private static final List<HostPort> ALL = List.of(LEADER, SECOND, THIRD);
 
-    /** It loses its leadership while the frozen ones are waited for. */
+    /** The leader steps down while the queries to the frozen peers are pending. */
     @Test
     void aLeaderWhoseFollowersAreSilentIsAskedAgain() throws InterruptedException {
         CountDownLatch heard = new CountDownLatch(1);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peers that must not start: each says what is wrong and what to do, in one line. */
+/** A misconfigured peer refuses to start, with one line that gives the cause and the remedy. */
 class RefusalTest {
 
     private static final String PEERS = "m1@127.0.0.1:7101,m2@127.0.0.1:7102,m3@127.0.0.1:7103";

@@ -32,7 +32,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A caller whose answer was lost sends the same call again, to whoever leads then. */
+/** A caller whose reply was lost repeats the call, possibly to a new leader. */
 class RepeatedCallTest {
 
     private static final long EXTENT = 1L << 30;

@@ -31,7 +31,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that has lost its connection to a peer sends again what may be under way there. */
+/** After a lost connection, a leader resends entries that the follower may still be writing. */
 class ResentEntriesTest {
 
     private static final int TERM = 1000;
@@ -39,10 +39,10 @@ class ResentEntriesTest {
 
     private final List<HostPort> addresses = TestGroup.freeAddresses(2);
 
-    /** Whatever comes with an entry is written when this completes. */
+    /** An entry's state machine data counts as written when this future completes. */
     private final CompletableFuture<Boolean> written = new CompletableFuture<>();
 
-    /** Earlier entries do not wait for that. */
+    /** Earlier entries do not wait for that future. */
     private volatile long firstSlowIndex;
 
     private final class Slow extends BaseStateMachine implements StateMachine.DataApi {
@@ -74,7 +74,7 @@ class ResentEntriesTest {
                 .build();
     }
 
-    /** The log's first entries, from a leader. */
+    /** Builds a leader's request with the first entries of the log. */
     private AppendEntriesRequestProto first(int count) {
         return AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(
@@ -104,7 +104,10 @@ class ResentEntriesTest {
         return peer;
     }
 
-    /** Else the leader counts them as kept by this peer, commits them, and never sends them. */
+    /**
+     * Otherwise the leader counts them as stored on this peer, commits them, and never resends
+     * them.
+     */
     @Test
     void areInTheLogWhenThePeerSaysSo(@TempDir Path directory) throws IOException {
         try (RaftServer peer = peer(directory)) {

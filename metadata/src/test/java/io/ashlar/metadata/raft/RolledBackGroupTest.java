@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group of one is put back to an image from before a change that a server has seen. */
+/** A group of one is restored from an image that predates a change that a server has seen. */
 @Tag("long")
 class RolledBackGroupTest {
 
@@ -120,7 +120,7 @@ class RolledBackGroupTest {
         }
     }
 
-    /** It has used the same term and index for another entry by then. */
+    /** By then the restored group has reused the same term and index for another entry. */
     @Test
     void aServerThatStartsLaterRefusesItUntilAnOverride() throws IOException {
         restore("image");

@@ -148,7 +148,8 @@ class RolledBackPeerTest {
 
         group.restoreImage("m1");
         group.restoreImage("m2");
-        // The two would be a majority that knows of nothing newer, so they must not stand.
+        // The two would form a majority that knows of no newer entry, so they must not start an
+        // election.
         CodeInjectionForTesting.put(VOTE, (_, candidate, _) -> onlyVotesFor("m3", candidate));
         ALL.forEach(group::start);
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One disk of a group takes for ever to flush; the others are well. */
+/** One peer's disk never completes a flush, while the others are healthy. */
 @Tag("long")
 class SlowDiskTest {
 

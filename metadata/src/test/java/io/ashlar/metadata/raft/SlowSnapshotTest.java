@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entries and reads wait while a leader makes a snapshot. */
+/** Entries and reads wait while a leader takes a snapshot. */
 @Tag("long")
 class SlowSnapshotTest {
 
@@ -30,7 +30,7 @@ class SlowSnapshotTest {
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch mayEnd = new CountDownLatch(1);
 
-    /** Takes its time with the first snapshot. */
+    /** Delays the first snapshot. */
     private void sync(Path path) throws IOException {
         Disk.REAL.sync(path);
         if (path.endsWith("checkpoints")) {

@@ -30,7 +30,7 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Three metadata peers in this process, on free ports. */
+/** Runs three metadata peers in this process, on free ports. */
 public final class TestGroup implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -57,8 +57,8 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /**
-     * Below the range from which Linux takes the local ports of outgoing connections: until a peer
-     * listens there, none can take it.
+     * Returns ports below Linux's ephemeral range, so that no outgoing connection can take one
+     * before its peer listens.
      */
     static List<Integer> freePorts(int count) {
         Set<Integer> free = new HashSet<>();
@@ -73,7 +73,7 @@ public final class TestGroup implements AutoCloseable {
         return List.copyOf(free);
     }
 
-    /** Of the loopback, with such ports. */
+    /** Returns loopback addresses with {@link #freePorts}. */
     static List<HostPort> freeAddresses(int count) {
         return freePorts(count).stream().map(port -> new HostPort("127.0.0.1", port)).toList();
     }
@@ -82,7 +82,7 @@ public final class TestGroup implements AutoCloseable {
         return settings.apply(PeerConfig.of(id, PeerAddress.format(peers), directory.resolve(id)));
     }
 
-    /** Peers that start from now on use it. */
+    /** Sets the disk for peers that start from now on. */
     void startOn(Disk other) {
         disk = other;
     }
@@ -96,7 +96,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     /**
-     * Starts all of them, and waits until one leads: the first in a JVM loads a thousand classes.
+     * Starts all peers and waits for a leader. The first start in a JVM is slow: it loads classes.
      */
     TestGroup startAll() {
         peers.forEach(p -> start(p.id()));
@@ -115,7 +115,9 @@ public final class TestGroup implements AutoCloseable {
         Optional.ofNullable(running.remove(id)).ifPresent(MetadataPeer::close);
     }
 
-    /** One more peer, on an address of its own, told of the others but of the one it replaces. */
+    /**
+     * Starts a peer at a new address, configured with all peers except the one that it replaces.
+     */
     void startInsteadOf(String lost, String id) {
         List<PeerAddress> now = new ArrayList<>(peers);
         now.removeIf(peer -> peer.id().equals(lost));
@@ -133,7 +135,7 @@ public final class TestGroup implements AutoCloseable {
         await(() -> peer(id).isMember());
     }
 
-    /** A stopped peer's disk is lost. */
+    /** Deletes a stopped peer's directory, as if its disk were lost. */
     void erase(String id) {
         Path lost = config(id).directory();
         try (Stream<Path> files = Files.walk(lost)) {
@@ -166,7 +168,7 @@ public final class TestGroup implements AutoCloseable {
         }
     }
 
-    /** Raft's view of a running peer. */
+    /** Returns Ratis' view of a running peer. */
     RaftServer.Division division(String id) {
         try {
             return peer(id).server().getDivision(Group.ID);
@@ -179,7 +181,7 @@ public final class TestGroup implements AutoCloseable {
         return new RaftMetadataClient(addresses(), RaftMetadataClient.DEFAULT_LIMIT);
     }
 
-    /** The id of the peer that leads, once there is one. */
+    /** Waits for a leader, and returns its id. */
     String leader() {
         await(() -> leading().isPresent());
         return leading().orElseThrow();
@@ -192,13 +194,13 @@ public final class TestGroup implements AutoCloseable {
                 .findFirst();
     }
 
-    /** One that does not lead. */
+    /** Returns the id of any follower. */
     String follower() {
         String leader = leader();
         return running.keySet().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
     }
 
-    /** Waits for what other threads bring about: longer than they need on a busy machine. */
+    /** Waits for a condition, with a timeout that is long enough for a busy machine. */
     public static void await(BooleanSupplier condition) {
         await(TIMEOUT, condition);
     }
@@ -219,7 +221,7 @@ public final class TestGroup implements AutoCloseable {
     }
 
     void stopAll() {
-        // Each takes a second.
+        // In parallel, because each peer takes a second to close.
         running.values().stream()
                 .map(peer -> CompletableFuture.runAsync(peer::close, Thread.ofPlatform()::start))
                 .toList()

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log whose last write was cut short by a power cut or a kill. */
+/** Opens a log whose last write was torn by a power cut or a kill. */
 class TornLogTest {
 
     private Path directory = Path.of("d");
@@ -42,7 +42,7 @@ class TornLogTest {
                             .findFirst()
                             .orElseThrow();
         }
-        // The length of an entry and its beginning; the rest is still the zeros from before.
+        // An entry's length and first bytes; the remainder is still preallocated zeros.
         byte[] torn = new byte[4096];
         torn[0] = 100;
         torn[1] = 8;

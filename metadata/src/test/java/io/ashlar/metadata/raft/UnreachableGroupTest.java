@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a person reads when no metadata peer runs. */
+/** Tests the error message that a user gets when no metadata peer is running. */
 class UnreachableGroupTest {
 
     @Test

@@ -10,16 +10,17 @@ import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Retries within the time limit of the call that this thread has begun: Ratis consults its policy
- * on the calling thread, but tells it only of attempts. It pauses longer the longer nobody answers:
- * servers ask for as long as a group is away, and each attempt makes a connection.
+ * A retry policy that enforces the deadline of the current thread's call. Ratis consults its policy
+ * on the calling thread but passes only an attempt count, so the deadline is thread-local. The
+ * backoff grows with the time since the group last answered, because servers retry throughout an
+ * outage and each attempt opens a connection.
  */
 public final class CallDeadline implements RetryPolicy {
 
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Of the time that nobody has answered for. */
+    /** The backoff is the time without an answer, divided by this. */
     private static final int BACKOFF_DIVISOR = 16;
 
     private final long limitNanos;
@@ -36,17 +37,17 @@ public final class CallDeadline implements RetryPolicy {
         this.clock = clock;
     }
 
-    /** A call begins on this thread. */
+    /** Starts the deadline of a new call on this thread. */
     public void begin() {
         deadline.set(clock.getAsLong() + limitNanos);
     }
 
-    /** The time of this thread's call is over. */
+    /** Returns whether this thread's deadline has passed. */
     public boolean isExpired() {
         return clock.getAsLong() - deadline.get() >= 0;
     }
 
-    /** What is left of this thread's call; negative when it is over. */
+    /** Returns the time until this thread's deadline; negative once it has passed. */
     long remainingNanos() {
         return deadline.get() - clock.getAsLong();
     }
@@ -55,14 +56,14 @@ public final class CallDeadline implements RetryPolicy {
         return clock.getAsLong();
     }
 
-    /** Somebody has answered, on whatever thread. */
+    /** Resets the backoff: the group has answered a call on some thread. */
     void answered() {
         if (silentSince.isPresent()) {
             silentSince = OptionalLong.empty();
         }
     }
 
-    /** Whether an attempt has failed, and nobody has answered since. */
+    /** Returns whether an attempt has failed and no call has been answered since. */
     public boolean isSilent() {
         return silentSince.isPresent();
     }
@@ -85,8 +86,8 @@ public final class CallDeadline implements RetryPolicy {
     }
 
     /**
-     * Only the first: the peer that is named may be gone, and be named again and again. Ratis gives
-     * no cause where a peer has answered that it does not lead, or not yet.
+     * Only the first redirect is followed without a pause, because peers may keep naming a dead
+     * leader. Ratis gives no cause when a peer has replied that it is not the leader, or not ready.
      */
     private static boolean isFirstRedirect(Event event) {
         return event.getAttemptCount() == 1 && event.getCause() == null;
@@ -94,7 +95,7 @@ public final class CallDeadline implements RetryPolicy {
 
     @Override
     public Action handleAttemptFailure(Event event) {
-        // A peer that cannot find the leader for a read: ask for the leader instead of waiting.
+        // The peer cannot reach the leader for a read. Fail now, so the caller locates the leader.
         boolean lost =
                 event.getCause() instanceof ReadIndexException
                         || event.getCause() instanceof ReadException;

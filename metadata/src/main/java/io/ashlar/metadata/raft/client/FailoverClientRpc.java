@@ -24,9 +24,10 @@ import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 
 /**
- * A client's way to the group, through any peer that it ever heard of. Ratis' client alone would
- * give up at a peer that is no member yet, and forget all peers but those of the group as it was
- * last told: if that was a group of one for a while, it would never find the others.
+ * The client's transport, which can reach the group through any peer that it has ever seen. Ratis'
+ * own client gives up at a peer that has not joined yet. It also keeps only the peers of the last
+ * configuration that it was told, so after a period with a single peer it would never find the
+ * others.
  */
 public final class FailoverClientRpc implements RaftClientRpc {
 
@@ -36,7 +37,7 @@ public final class FailoverClientRpc implements RaftClientRpc {
     private final Optional<SeenLogMarks> seen;
     private volatile boolean closed;
 
-    /** Calls {@code sending} before each attempt. */
+    /** Creates a transport that calls {@code beforeSend} before each attempt. */
     public FailoverClientRpc(
             ClientId client,
             RaftProperties properties,

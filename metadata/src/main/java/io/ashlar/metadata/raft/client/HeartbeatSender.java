@@ -22,17 +22,20 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.util.MemoizedSupplier;
 
 /**
- * The short way of a server's heartbeats: a {@link HeartbeatStream} to the peer that answered the
- * last one. A call through Ratis' client costs both ends twice as much; it finds the leader, and
- * takes every heartbeat that is not answered here. Thread-safe.
+ * Sends a storage server's heartbeats on a {@link HeartbeatStream} to the peer that answered the
+ * last one. A call through Ratis' client costs both ends twice as much CPU. That client is the
+ * fallback for every heartbeat that is not answered here, and finds the leader. Thread-safe.
  */
 public final class HeartbeatSender implements AutoCloseable {
-    /** A leader that is frozen costs this more, out of the term that its successor grants. */
+    /**
+     * A frozen leader adds this much to a failover, out of the session term that the new leader
+     * grants.
+     */
     public static final Duration TIMEOUT = Duration.ofMillis(100);
 
     /**
-     * After a stream, up to twice as long: an earlier version refuses each, and a new leader is
-     * busy.
+     * The minimum wait before a new stream is opened; jitter adds up to as much again. Old versions
+     * refuse every stream, and a new leader is busy.
      */
     private static final long REOPEN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -45,10 +48,10 @@ public final class HeartbeatSender implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Begins without a stream.
+     * Creates a sender that has no stream yet.
      *
-     * @param cutOff whether the server's other calls fail. It is of no use then, and a stream that
-     *     still stands must not keep it alive
+     * @param cutOff whether the server's other calls to the group are failing. Such a server cannot
+     *     do its work, so a surviving stream must not keep its session alive
      */
     public HeartbeatSender(
             Optional<TlsFiles> files,
@@ -64,7 +67,7 @@ public final class HeartbeatSender implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** The leader's answer; empty if the heartbeat has to go the usual way. */
+    /** Returns the leader's answer; empty if the heartbeat must go through Ratis' client. */
     public Optional<Answer> send(Query.Heartbeat heartbeat) {
         return cutOff.getAsBoolean()
                 ? Optional.empty()
@@ -123,7 +126,9 @@ public final class HeartbeatSender implements AutoCloseable {
         return new Holder(heartbeat.server(), heartbeat.nonce());
     }
 
-    /** The peer at this address has answered one that went the usual way. */
+    /**
+     * Opens a stream, if one is due, to the peer that answered a heartbeat through Ratis' client.
+     */
     public synchronized void answeredBy(String peer, Query.Heartbeat heartbeat) {
         long now = System.nanoTime();
         if (!closed && unused.isEmpty() && now - nextStream >= 0) {

@@ -17,19 +17,15 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** A gRPC stream to one peer that stays open, for one question at a time. */
+/** The client's end of a long-lived gRPC stream to one peer. It carries one request at a time. */
 final class HeartbeatStream implements AutoCloseable {
     private final ManagedChannel channel;
     private final ClientCall<ByteString, ByteString> call;
 
-    /** An empty one is the stream's end. */
+    /** An empty element marks the end of the stream. */
     private final BlockingQueue<Optional<ByteString>> answers = new LinkedBlockingQueue<>();
 
-    /**
-     * Begins to connect.
-     *
-     * @param process whose heartbeats it is for
-     */
+    /** Starts connecting, on behalf of the server process that will send the heartbeats. */
     HeartbeatStream(String peer, Optional<SslContext> tls, Holder process) {
 
         channel = ByteStreams.channel(peer, tls).build();
@@ -38,7 +34,7 @@ final class HeartbeatStream implements AutoCloseable {
         call.request(1);
     }
 
-    /** Empty if no answer came in time: the stream is of no more use then. */
+    /** Sends a request and waits for the reply. After an empty result the stream is unusable. */
     Optional<ByteString> ask(ByteString request, Duration timeout) throws InterruptedException {
         if (!answers.isEmpty()) {
             return Optional.empty();

@@ -13,19 +13,19 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
- * Sends the requests of many threads in one call: whatever has gathered while the last one was
- * under way. Nobody waits for company. The caller who has waited longest sends, within its own time
- * limit, so requests go in the order in which they came. Thread-safe.
+ * Combines the requests of many threads into one call. A batch holds the requests that arrived
+ * while the previous call was in flight; no request is delayed to fill a batch. The caller at the
+ * head of the queue sends the batch within its own deadline, so requests go out in arrival order.
+ * Thread-safe.
  */
 public final class RequestBatcher<T> {
 
-    /** Requests in one call. */
     static final int MAX_BATCH = 64;
 
     private final Function<List<T>, List<Reply>> call;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The first one sends; those that it has sent stay until they have their replies. */
+    /** The first caller sends. Callers stay queued until their replies have arrived. */
     private final Deque<Caller> waiting = new ArrayDeque<>();
 
     private final class Caller {
@@ -33,7 +33,7 @@ public final class RequestBatcher<T> {
         final Condition turn = lock.newCondition();
         boolean released;
 
-        /** Of one that is released; empty if it has to go alone. */
+        /** Set when the caller is released; empty if it must send its request alone. */
         Optional<Reply> reply = Optional.empty();
 
         Caller(T request) {
@@ -42,19 +42,19 @@ public final class RequestBatcher<T> {
     }
 
     /**
-     * Nobody waits yet.
+     * Creates a batcher.
      *
-     * @param call sends requests, and returns the replies to the first ones, at least to one
+     * @param call sends a batch, and returns the replies to a non-empty prefix of it
      */
     public RequestBatcher(Function<List<T>, List<Reply>> call) {
         this.call = call;
     }
 
     /**
-     * Waits for a request's reply.
+     * Sends a request and waits for its reply.
      *
-     * @return empty if it is to be sent alone; it may have had its effect already
-     * @throws StorageException as this caller's own call does
+     * @return empty if the caller must send the request alone; it may already have taken effect
+     * @throws StorageException if this caller sent the batch and that call failed
      */
     public Optional<Reply> send(T request) {
         Caller caller = new Caller(request);
@@ -70,7 +70,7 @@ public final class RequestBatcher<T> {
         return caller.reply;
     }
 
-    /** What the caller is to send; nothing if another one has released it. */
+    /** Returns the batch that this caller must send; empty if another caller has released it. */
     private List<T> awaitTurn(Caller caller) {
         lock.lock();
         try {
@@ -87,8 +87,9 @@ public final class RequestBatcher<T> {
     }
 
     /**
-     * Without replies all are released: else each would wait for the limits of all before it. So
-     * they are by a leader that takes one at a time: alone they go side by side.
+     * Releases the callers that have a reply. If the call failed, it releases all callers, which
+     * would otherwise wait for each other's deadlines in turn. It does the same if the leader
+     * answered only one request of a batch, because separate calls then run concurrently.
      */
     private void release(int sent, List<Reply> replies) {
         lock.lock();
@@ -109,9 +110,9 @@ public final class RequestBatcher<T> {
     }
 
     /**
-     * Whether a command may travel with others. No peer keeps the replies to a batch, so after a
-     * lost one it is planned again. That must do no harm: a deletion by name would hit the next
-     * volume of that name.
+     * Returns whether a command may be batched. Peers do not cache the replies to a batch, so its
+     * commands are planned again if the reply is lost. That must be harmless. A deletion by name,
+     * for example, could hit a new volume with the same name.
      */
     public static boolean accepts(Command command) {
         return command instanceof Command.CreateVolume
@@ -119,7 +120,10 @@ public final class RequestBatcher<T> {
                 || (command instanceof Command.AcquireLease acquire && !acquire.force());
     }
 
-    /** Whether a question may: those about one volume come by the hundred when a server dies. */
+    /**
+     * Returns whether a query may be batched. Hundreds of single-volume queries arrive together
+     * when a server fails.
+     */
     public static boolean accepts(Ask ask) {
         return switch (ask) {
             case Ask.Of(Query query) ->

@@ -39,9 +39,9 @@ public final class RequestGate implements RetryPolicy {
 
     /** Which limits apply to a call. */
     public enum Kind {
-        /** Both. */
+        /** Takes a slot, and shares the retry interval. */
         ORDINARY,
-        /** Takes no slot: the calls that it waits for may need one. */
+        /** Takes no slot, because the calls that it waits for may need one. */
         LONG_POLL,
         /** Waits for no other call. A server has one in flight, and its session depends on it. */
         HEARTBEAT
@@ -70,9 +70,10 @@ public final class RequestGate implements RetryPolicy {
     }
 
     /**
-     * Runs a call within the time limit that this thread has begun.
+     * Runs a call within this thread's deadline.
      *
-     * @throws IOException as the call does, or with the last failure of any call if it was not sent
+     * @throws IOException if the call fails, or if it was not sent in time; the cause is then the
+     *     last failure of any call
      */
     public <T> T call(Kind kind, Call<T> call) throws IOException {
         current.set(kind);
@@ -113,7 +114,7 @@ public final class RequestGate implements RetryPolicy {
         }
     }
 
-    /** Returns false if this thread's time limit passed first. */
+    /** Returns false if this thread's deadline passed first. */
     private boolean awaitTurn() throws InterruptedException {
         if (isOpen() || current.get() == Kind.HEARTBEAT) {
             return true;
@@ -142,7 +143,7 @@ public final class RequestGate implements RetryPolicy {
         return closed || !limit.isSilent();
     }
 
-    /** The group has answered a call. */
+    /** Releases all waiting callers, because the group has answered a call. */
     public void answered() {
         limit.answered();
         lastFailure = Optional.empty();

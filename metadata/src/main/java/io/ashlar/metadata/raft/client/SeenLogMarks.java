@@ -30,13 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far a server has seen the metadata tables come: the newest committed entry that a reply told
- * of, for each cluster that it has reached. Every request carries that to the leader's {@link
- * RollbackCheck}. It is saved within a second, and when the server stops. Thread-safe.
+ * The newest committed log entry that a storage server has seen, for each cluster that it has
+ * contacted. Every request carries these marks to the leader's {@code RollbackCheck}. They are
+ * saved within a second, and when the server stops. Thread-safe.
  */
 public final class SeenLogMarks implements AutoCloseable {
 
-    /** In the server's directory. Each line has a cluster id, term, index and checksum. */
+    /** The file in the server's directory. Each line has a cluster id, term, index and checksum. */
     static final String FILE = "metadata-seen";
 
     private static final Logger LOG = LoggerFactory.getLogger(SeenLogMarks.class);
@@ -60,7 +60,7 @@ public final class SeenLogMarks implements AutoCloseable {
     private boolean closed;
 
     /**
-     * Reads what the server had seen; an earlier version has left no file.
+     * Reads the saved marks. Earlier versions wrote no such file.
      *
      * @throws StorageException {@code IO} if the file cannot be read
      */
@@ -91,7 +91,7 @@ public final class SeenLogMarks implements AutoCloseable {
         marks.put(mark.cluster(), mark);
     }
 
-    /** The request with its trailer. */
+    /** Returns the request with the marks appended as a trailer. */
     synchronized ByteString attachTo(ByteString request) {
         Trailer trailer = new Trailer(List.copyOf(marks.values()), Optional.empty());
         return request.concat(ByteString.copyFrom(MarkCodec.toBytes(trailer)));
@@ -100,8 +100,8 @@ public final class SeenLogMarks implements AutoCloseable {
     /**
      * Reads a reply's trailer; a leader of an earlier version sends none.
      *
-     * @throws StorageException {@code UNAVAILABLE} if the tables are older than those seen: the
-     *     server goes on as it does without a metadata group
+     * @throws StorageException {@code UNAVAILABLE} if the group was rolled back. The server then
+     *     behaves as it does during an outage of the group
      */
     void accept(ByteString reply) {
         MarkCodec.fromBytes(reply.asReadOnlyByteBuffer()).ifPresent(this::accept);
@@ -143,7 +143,7 @@ public final class SeenLogMarks implements AutoCloseable {
                     failedSaves = 0;
                 }
             } catch (IOException e) {
-                // Not at the first: a new server has yet to make its directory.
+                // Not on the first failure: a new server has yet to create its directory.
                 if (++failedSaves == 2) {
                     LOG.warn("cannot write {}, will retry: {}", file, Reason.of(e));
                 }

@@ -4,14 +4,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds in what Ratis and gRPC throw the one thing that an operator can mend. */
+/**
+ * Translates the TLS failures in exceptions from Ratis and gRPC into messages that tell an operator
+ * what to fix.
+ */
 public final class TlsDiagnosis {
 
     private static final String REJECTED = "the other side refuses the certificate of this one";
 
-    /**
-     * What the libraries below and the JDK write, and what it means; the more telling ones first.
-     */
+    /** Maps fragments of library and JDK messages to explanations, the most specific first. */
     private static final Map<String, String> TLS = new LinkedHashMap<>();
 
     static {
@@ -48,7 +49,7 @@ public final class TlsDiagnosis {
 
     private TlsDiagnosis() {}
 
-    /** What is wrong with a connection's certificates or its use of TLS; empty if nothing is. */
+    /** Returns the TLS problem behind a failure; empty if it has another cause. */
     public static Optional<String> of(Throwable failure) {
         StringBuilder all = new StringBuilder();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -12,20 +12,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a leader's {@link Agenda} up to date. With much that is unsettled a pass takes long, so it
- * runs beside the sessions, and rests in between. Thread-safe.
+ * Keeps the leader's {@link Agenda}, the pending work of each storage server, up to date. A pass
+ * over many degraded volumes takes long, so it runs on its own thread and does not delay session
+ * checks. Each pass is followed by a pause four times as long, which limits it to a fifth of a
+ * core. Thread-safe.
  */
 public final class AgendaUpdater implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgendaUpdater.class);
     private static final int PAUSE_FACTOR = 4;
 
-    /** A pass may have been long because the process was frozen, and servers wait for the next. */
+    /** Caps the pause: a pass may have been long only because the process was frozen. */
     private static final long MAX_PAUSE_NANOS = 2_000_000_000L;
 
     private final ExecutorService worker;
     private volatile Optional<Agenda> agenda = Optional.empty();
 
-    /** Of the agenda, or of the pass under way; empty if there is to be another. */
+    /** The inputs of the agenda or of the running pass; empty if a new pass is needed. */
     private Optional<Agenda.Basis> basis = Optional.empty();
 
     private boolean working;
@@ -37,13 +39,13 @@ public final class AgendaUpdater implements AutoCloseable {
                         Thread.ofPlatform().name(peer + "-agenda").daemon().factory());
     }
 
-    /** Nothing is known: servers ask for everything until the next pass has ended. */
+    /** Discards the agenda. Servers poll for all their work until the next pass has finished. */
     public synchronized void restart() {
         agenda = Optional.empty();
         basis = Optional.empty();
     }
 
-    /** Begins a pass if anything has changed. */
+    /** Starts a pass if its inputs have changed and the pause is over. */
     public synchronized void poll(LiveTables tables, long appliedIndex, Observed observed) {
         if (working || System.nanoTime() - pausedUntil < 0 || worker.isShutdown()) {
             return;
@@ -68,7 +70,7 @@ public final class AgendaUpdater implements AutoCloseable {
         }
     }
 
-    /** Not that of an earlier leadership. */
+    /** Discards the result if {@link #restart} was called during the pass. */
     private synchronized void publish(Agenda found) {
         agenda = basis.map(_ -> found);
     }

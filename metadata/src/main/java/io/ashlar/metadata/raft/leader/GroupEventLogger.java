@@ -9,15 +9,16 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * What a peer's log says of its group: who leads, and who is away. Each change is told once, and
- * what a moment mends is not told at all. Pure; for one thread.
+ * Decides what a peer logs about its group: the current leader, and unreachable peers. Each change
+ * produces one line, and an outage shorter than {@link #GRACE_PERIOD} produces none. Does no I/O;
+ * for one thread.
  */
 public final class GroupEventLogger {
 
-    /** Elections and restarts are shorter. */
+    /** Longer than an ordinary election or restart. */
     public static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
 
-    /** A line of the log. */
+    /** A line for the peer's log. */
     public record Line(boolean isWarning, String text) {}
 
     private Optional<String> leader = Optional.empty();
@@ -27,10 +28,10 @@ public final class GroupEventLogger {
     private boolean reportedNoLeader;
 
     /**
-     * Compares the group with what was told of it.
+     * Returns the lines for all changes since the last call.
      *
-     * @param leads who leads now
-     * @param others whether each answers this peer; empty if it does not lead
+     * @param leads the current leader
+     * @param others whether each other peer answers this one; empty unless this peer is the leader
      * @param now in nanoseconds
      */
     public List<Line> poll(Optional<String> leads, SortedMap<String, Boolean> others, long now) {

@@ -9,15 +9,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Proposes what a leader finds due. Each look finds it again until it is applied, and a thousand
- * sessions may end or return at once. So nothing is repeated while it is under way, and many
- * changes of sessions share entries. For one thread.
+ * Proposes the commands that the leader itself finds due. Every poll finds a command again until it
+ * is applied, and a thousand sessions may expire or return at once. So a command in flight is not
+ * repeated, and session changes are batched. For one thread.
  */
 public final class LeaderCommands {
-    /** So many changes of sessions go alone: until all peers know batches, an entry takes one. */
+    /**
+     * Up to this many session changes go in separate calls, because an entry holds only one event
+     * until all peers support batches.
+     */
     static final int MAX_SESSION_CALLS = 16;
 
-    /** Ratis may drop a request and not say so. */
+    /** Ratis may drop a request without completing its future. */
     private static final long TIMEOUT_SECONDS = 2;
 
     private final Function<List<Command>, CompletableFuture<?>> call;
@@ -33,7 +36,7 @@ public final class LeaderCommands {
         this.call = call;
     }
 
-    /** Time in nanoseconds of any monotonic clock. */
+    /** Proposes the commands that are not in flight; {@code now} is in monotonic nanoseconds. */
     public void propose(List<Command> due, long now) {
         inFlight.values().removeIf(sent -> sent.isFinished(now));
         List<Command> fresh =

@@ -1,8 +1,8 @@
 package io.ashlar.metadata.raft.leader;
 
 /**
- * Whether entries of the log wait too long for their next step: to be written, or to be applied.
- * For one thread; time is passed in, as nanoseconds of any monotonic clock.
+ * Detects log entries that wait too long for their next step, such as being written or applied. For
+ * one thread; time is passed in, as nanoseconds of a monotonic clock.
  */
 public final class LogLagDetector {
 
@@ -10,20 +10,16 @@ public final class LogLagDetector {
     private long awaited = -1;
     private long since;
 
-    /**
-     * Begins with nothing awaited.
-     *
-     * @param limitNanos how long an entry may wait
-     */
+    /** Creates a detector that allows each entry to wait for {@code limitNanos}. */
     public LogLagDetector(long limitNanos) {
         this.limitNanos = limitNanos;
     }
 
     /**
-     * Whether an entry waits that did so long ago.
+     * Returns whether an entry has been waiting for longer than the limit.
      *
-     * @param last the last entry that is to take the step
-     * @param done the last one that has
+     * @param last the index of the last entry that is ready for the step
+     * @param done the index of the last entry that has completed it
      */
     public boolean isLate(long last, long done, long now) {
         if (done >= awaited) {

@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Which level of the log ({@link Event#level()}) the peers of the group can apply, as they say
- * themselves: an older one halts at an event that it does not know, so the leader must not write
- * one. What a peer has said counts until it says something else, also while it is away. It is asked
- * again and again. Thread-safe; asks on threads of the executor.
+ * Tracks the feature level ({@link Event#level()}) that each peer reports. A peer halts at an event
+ * that it does not know, so the leader must not write one. A report stays valid until the next one,
+ * even while the peer is unreachable. Peers are queried every 10 s, or every second if they are
+ * silent or below this version's level. Thread-safe; queries run on the executor.
  */
 public final class PeerFeatureLevels {
 
@@ -23,10 +23,10 @@ public final class PeerFeatureLevels {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * A peer's last answer.
+     * A peer's last report.
      *
-     * @param at when it was last asked
-     * @param answered whether it has answered since
+     * @param at when the peer was last queried
+     * @param answered whether it has answered that query
      */
     private record LastReport(int level, long at, boolean answered) {
 
@@ -40,8 +40,10 @@ public final class PeerFeatureLevels {
     private final Map<HostPort, LastReport> reports = new HashMap<>();
 
     /**
-     * @param ask a peer for its level; empty if it does not answer
-     * @param executor where asking may take its time
+     * Creates an instance that knows no levels yet.
+     *
+     * @param ask queries a peer's level; empty if it does not answer
+     * @param executor runs the queries, which may block
      */
     public PeerFeatureLevels(Function<HostPort, OptionalInt> ask, Executor executor) {
 
@@ -49,14 +51,12 @@ public final class PeerFeatureLevels {
         this.executor = executor;
     }
 
-    /**
-     * A new leadership begins: while another led, a peer may have come back with an older version.
-     */
+    /** Forgets all reports: a peer may have been downgraded while another peer was the leader. */
     public synchronized void restart() {
         reports.clear();
     }
 
-    /** Asks those whose answer is old, or not good enough. */
+    /** Queries the members whose report is missing or stale. */
     public synchronized void poll(List<HostPort> members, long now) {
         reports.keySet().retainAll(members);
         for (HostPort member : members) {
@@ -74,7 +74,7 @@ public final class PeerFeatureLevels {
         reports.computeIfPresent(member, (_, last) -> new LastReport(level, last.at(), true));
     }
 
-    /** What a peer is known to apply; 1, which all do, until it has answered. */
+    /** Returns a peer's level, or 1, which all versions support, until it has answered. */
     public synchronized int of(HostPort member) {
         return Optional.ofNullable(reports.get(member)).map(LastReport::level).orElse(1);
     }

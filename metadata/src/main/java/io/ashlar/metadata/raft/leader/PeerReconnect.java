@@ -14,11 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a peer that was away as soon as it listens again. Between two attempts to connect, gRPC
- * waits longer each time, up to two minutes; for that long a group that has lost its majority would
- * stay without a leader after the majority is back, because nobody's request for a vote arrives.
- *
- * <p>One thread calls it.
+ * Reconnects to a peer as soon as it listens again. gRPC's reconnect backoff grows to two minutes.
+ * Vote requests would fail for that long, so a group would stay without a leader after its majority
+ * has returned. For one thread.
  */
 public final class PeerReconnect {
 
@@ -32,10 +30,12 @@ public final class PeerReconnect {
     private final Set<HostPort> unreachable = new HashSet<>();
 
     /**
-     * @param others the other peers of the group as it is now
+     * Creates an instance.
+     *
+     * @param others the current other members of the group
      * @param hasLeader whether this peer knows a leader
      * @param listens whether a peer accepts connections
-     * @param reconnect makes Ratis forget its connection to a peer, and how long it meant to wait
+     * @param reconnect makes Ratis drop its connection to a peer, which resets the backoff
      */
     public PeerReconnect(
             Supplier<List<HostPort>> others,
@@ -48,7 +48,7 @@ public final class PeerReconnect {
         this.reconnect = reconnect;
     }
 
-    /** To be called several times an election timeout while nobody leads. */
+    /** Probes the other peers if there is no leader. Call it several times per election timeout. */
     public void poll() {
         if (hasLeader.getAsBoolean()) {
             unreachable.clear();
@@ -64,7 +64,7 @@ public final class PeerReconnect {
         }
     }
 
-    /** A connection is opened and closed; takes 200 ms at most. */
+    /** Opens and closes a connection, within 200 ms. */
     public static boolean listens(HostPort address) {
         try (Socket probe = new Socket()) {
             probe.connect(address.resolve(), CONNECT_MILLIS);

@@ -7,7 +7,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says once in the log what is wrong with a server, and once that it is over. For one thread. */
+/**
+ * Logs each problem of a server or backup schedule when it appears, and again when it is resolved.
+ * For one thread.
+ */
 public final class ProblemLogger {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProblemLogger.class);
@@ -16,7 +19,7 @@ public final class ProblemLogger {
 
     private final Set<Key> open = new LinkedHashSet<>();
 
-    /** What is wrong now. */
+    /** Compares the current problems with those of the last call. */
     public void update(List<Problem> problems) {
         Set<Key> now = new LinkedHashSet<>();
         for (Problem problem : problems) {

@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out at once that a server's process has ended: where it listened, its machine now refuses
- * connections. One that is frozen is still connected to by its kernel, and a machine that is gone
- * answers nothing; of both only silence tells.
+ * Detects quickly that a storage server's process has exited, because its port then refuses
+ * connections. A frozen process still accepts them and a dead machine does not answer, so those two
+ * cases are left to the session timeout.
  *
- * <p>A refusal counts only where the same process once accepted: a firewall may refuse, too.
- * Thread-safe; knocks on threads of the executor.
+ * <p>A refusal counts only if the same process has accepted a connection before, because a firewall
+ * may refuse too. Thread-safe; probes run on the executor.
  */
 public final class ProcessProbe {
 
-    /** What a connection attempt met. */
+    /** The result of a connection attempt. */
     public enum Result {
         OPEN,
         REFUSED,
@@ -36,7 +36,7 @@ public final class ProcessProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessProbe.class);
     private static final int CONNECT_MILLIS = 200;
 
-    /** Of one process; closed also while somebody knocks. */
+    /** The port of one process. {@code open} is also false while a probe is in flight. */
     private record Port(long nonce, boolean open) {}
 
     private final Function<HostPort, Result> connector;
@@ -44,15 +44,17 @@ public final class ProcessProbe {
     private final Map<ServerId, Port> ports = new HashMap<>();
 
     /**
-     * @param connector connects, and says what it met
-     * @param executor where that may take its time
+     * Creates a probe.
+     *
+     * @param connector attempts one connection
+     * @param executor runs the attempts, which may block
      */
     public ProcessProbe(Function<HostPort, Result> connector, Executor executor) {
         this.connector = connector;
         this.executor = executor;
     }
 
-    /** Tries once whether each process can be connected to at all. */
+    /** Probes each new process once, to learn whether its port is reachable from here. */
     public void probeNew(List<ServerRow> living) {
         for (ServerRow row : living) {
             if (port(row).isEmpty()) {
@@ -62,7 +64,7 @@ public final class ProcessProbe {
         }
     }
 
-    /** Knocks at those that are suspiciously quiet. */
+    /** Probes servers whose heartbeats are late, and reports those that have exited. */
     public void probeQuiet(List<ServerRow> quiet, Consumer<ServerRow> ended) {
         for (ServerRow row : quiet) {
             if (port(row).filter(Port::open).isPresent()) {
@@ -89,7 +91,7 @@ public final class ProcessProbe {
         ports.put(row.id(), new Port(row.nonce(), open));
     }
 
-    /** Opens a connection and closes it; takes 200 ms at most. */
+    /** Opens and closes a connection, within 200 ms. */
     public static Result connect(HostPort address) {
         try (Socket socket = new Socket()) {
             socket.connect(address.resolve(), CONNECT_MILLIS);

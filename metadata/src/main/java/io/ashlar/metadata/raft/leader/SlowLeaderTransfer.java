@@ -17,21 +17,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another peer lead while this one's disk is slow. A leader commits nothing that is not on its
- * own disk, however many others have it, and nothing that it has not applied is answered. For one
- * thread; time is passed in, as nanoseconds of any monotonic clock.
+ * Transfers leadership away from a peer whose disk is slow. A leader commits only entries that are
+ * on its own disk, however many followers have them, and replies only after applying them. For one
+ * thread; time is passed in, as nanoseconds of a monotonic clock.
  */
 public final class SlowLeaderTransfer {
 
     private static final Logger LOG = LoggerFactory.getLogger(SlowLeaderTransfer.class);
 
-    /** So long an entry may take from one step to the next. */
+    /** How long an entry may wait to be written, or to be applied. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Where all disks are slow, leadership is not to go in circles. */
+    /** Limits the rate of transfers when all disks are slow. */
     private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Changes wait while leadership is handed over. */
+    /** Short, because changes wait during a transfer. */
     private static final long HANDOVER_MILLIS = 1000;
 
     private final String peer;
@@ -42,21 +42,17 @@ public final class SlowLeaderTransfer {
 
     private record Follower(RaftPeerProto peer, long matchIndex) {}
 
-    /**
-     * Hands nothing over yet.
-     *
-     * @param peer this one's name, for its log
-     */
+    /** Creates an instance; {@code peer} is this peer's name, for log lines. */
     public SlowLeaderTransfer(String peer) {
         this.peer = peer;
     }
 
-    /** This peer begins to lead. */
+    /** Called when this peer becomes the leader. */
     public void restart(long now) {
         tried = now;
     }
 
-    /** Hands leadership over, if that helps; to be called every now and then while it leads. */
+    /** Starts a transfer if one would help. The leader calls this periodically. */
     public void poll(RaftServer server, RaftServer.Division division, long now) {
         RaftLog log = division.getRaftLog();
         long written = log.getFlushIndex();
@@ -86,7 +82,7 @@ public final class SlowLeaderTransfer {
                         now,
                         RaftPeerId.valueOf(next.get().peer.getId()),
                         HANDOVER_MILLIS);
-        // Beside the caller: Ratis holds a lock while there is no room for entries to be written.
+        // On another thread: Ratis holds a lock for as long as its write queue is full.
         Thread.startVirtualThread(() -> handOver(server, request));
     }
 
@@ -100,11 +96,11 @@ public final class SlowLeaderTransfer {
         }
     }
 
-    /** The one that has most of the log on its disk. */
+    /** Returns the follower with the highest match index. */
     private static Optional<Follower> mostUpToDate(DivisionInfo info) {
         List<ServerRpcProto> followers =
                 info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
-        long[] matchIndex = info.getFollowerMatchIndices(); // in the same order
+        long[] matchIndex = info.getFollowerMatchIndices(); // in the same order as followers
         Optional<Follower> mostUpToDate = Optional.empty();
         for (int i = 0;
                 matchIndex != null && i < Math.min(matchIndex.length, followers.size());

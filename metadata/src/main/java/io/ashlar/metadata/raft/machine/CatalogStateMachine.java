@@ -49,15 +49,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The catalog behind a log. The leader plans a command when it arrives ({@link #startTransaction});
- * the log carries the event; every peer applies it ({@link #applyTransaction}, on Ratis' one
- * updater thread, which also takes the snapshots). Reads come from any thread.
+ * The Ratis state machine that replicates the catalog. The leader plans a command when it arrives
+ * ({@link #startTransaction}), the log carries the resulting event, and every peer applies it
+ * ({@link #applyTransaction}). Ratis' single updater thread applies entries and takes snapshots.
+ * Queries may run on any thread.
  */
 public final class CatalogStateMachine extends BaseStateMachine {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogStateMachine.class);
 
-    /** With so many in its replies, the rest of a batch of questions is left for the next call. */
+    /**
+     * Once the replies to a batch reach this size, its other queries are left for the next call.
+     */
     private static final int ANSWER_BYTES = 128 << 10;
 
     private final Proposals proposals = new Proposals();
@@ -100,7 +103,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
         return tables;
     }
 
-    /** How long changes take that are proposed here. */
+    /** Returns the latency metrics of the changes that this peer proposes. */
     public ChangeMetrics changes() {
         return changes;
     }
@@ -141,9 +144,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Called when a snapshot has been received, just before it is published and the log that it
-     * replaces goes; must end in PAUSED. The tables stay open: the updater may be applying an entry
-     * now, and its next step is {@link #reinitialize}.
+     * Called when a snapshot has been received, just before Ratis publishes it and drops the log
+     * that it replaces. The state must be PAUSED afterwards. The tables stay open, because the
+     * updater thread may be applying an entry; its next step is {@link #reinitialize}.
      */
     @Override
     public void pause() {
@@ -152,7 +155,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot sync a received snapshot", e);
         }
-        if (getLifeCycleState() != LifeCycle.State.PAUSED) { // as publishing the last one failed
+        if (getLifeCycleState()
+                != LifeCycle.State.PAUSED) { // already paused if the last install failed
             getLifeCycle().transition(LifeCycle.State.PAUSING);
             getLifeCycle().transition(LifeCycle.State.PAUSED);
         }
@@ -169,7 +173,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
 
     @Override
     public long takeSnapshot() throws IOException {
-        // Whatever fails here is thrown: a returned index lets Ratis purge the log up to it.
+        // Every failure must be thrown: a returned index lets Ratis purge the log up to it.
         TermIndex entry = getLastAppliedTermIndex();
         long began = System.nanoTime();
         Path next = checkpoints.begin(entry);
@@ -189,8 +193,9 @@ public final class CatalogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * The next start, and new peers, get the files of the snapshot. Beside the updater, for all of
-     * them are read; if one is damaged, the peer halts, and another one leads and sends its own.
+     * Verifies the table files, which the next start and new peers get through the snapshot. It
+     * reads all of them, so it runs on a separate thread. If a file is damaged, this peer halts,
+     * and another leader sends its own snapshot.
      */
     private void verify() {
         try {
@@ -216,8 +221,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
                                                 BatchCodec.ofEvents(entry.events())))
                                 .setStateMachineContext(entry)
                                 .build())
-                // Nothing for the log. The answer may come from tables of a leader that is none
-                // any more, so the client asks for it again as a linearizable read.
+                // Nothing to log. The plan may rest on the stale tables of a deposed leader, so the
+                // client asks for the answer again with a linearizable read.
                 .orElseGet(() -> transaction.build().setException(unchanged.get()));
     }
 
@@ -259,7 +264,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
             replay.applied(events.size());
             return CompletableFuture.completedFuture(replyTo(transaction, outcomes));
         } catch (RuntimeException e) {
-            // Ratis would log it and go on without this entry.
+            // Ratis would log the exception and skip this entry.
             halt.accept("log entry " + applied + " cannot be applied", e);
             throw e;
         }
@@ -358,7 +363,7 @@ public final class CatalogStateMachine extends BaseStateMachine {
         return tables.read(view -> answer(view, group, query));
     }
 
-    /** What servers are to do lives with the leader's other knowledge of them, not in tables. */
+    /** Adds handovers, reconnects and notices, which are in the leader's memory only. */
     private Answer answer(TablesView view, GroupState group, Query query) {
         Answer answer = Reader.answer(view, group, query);
         if (answer instanceof Answer.Handover handover) {
@@ -381,8 +386,8 @@ public final class CatalogStateMachine extends BaseStateMachine {
     }
 
     /**
-     * After a write that fails, for a full disk as for a broken one, Ratis never writes to its log
-     * again; yet a leader would go on to lead and refuse every change.
+     * Halts the peer. After a failed write, even for a full disk, Ratis never writes to its log
+     * again, but a leader would stay in office and refuse every change.
      */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {

@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How long the changes take that this peer proposes as the leader, by the kind of their event. They
- * are counted by the one thread that applies them.
+ * Measures the latency of the changes that this peer proposes as the leader, by event type. Only
+ * the thread that applies the log records latencies.
  */
 public final class ChangeMetrics {
 
     private final Map<Class<?>, Latency> kinds = new HashMap<>();
     private Optional<Metrics> shownIn = Optional.empty();
 
-    /** Another change was applied, {@code nanos} after it was proposed. */
+    /** Records that an event was applied {@code nanos} after it was proposed. */
     void took(Event event, long nanos) {
         latency(event.getClass()).took(nanos);
     }

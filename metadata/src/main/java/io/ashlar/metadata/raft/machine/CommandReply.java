@@ -10,14 +10,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * What a peer answers to a command. Every peer keeps it for a while, for a caller who sends the
- * same call again; after a restart those of thousands of entries, in seconds. A view of a large
- * volume has almost a megabyte. So a long reply is given once, and only where the caller waits:
- * whoever repeats the call is told to have it planned again, which has no second effect.
+ * The reply to a command, with a bounded size in Ratis' retry cache. Every peer caches replies for
+ * callers that repeat a call, and a restart adds thousands of them within seconds. The view of a
+ * large volume is almost a megabyte. So a long reply can be read only once, and only on the peer
+ * where the caller waits. A repeated call is told to plan the command again, which has no second
+ * effect.
  */
 public final class CommandReply implements Message {
 
-    /** Bytes of a reply that is kept as it is. */
+    /** Replies up to this size are cached unchanged. */
     public static final int MAX_CACHED_BYTES = 512;
 
     private static final ByteString PLAN_AGAIN = bytes(new Reply.Stale());
@@ -29,9 +30,9 @@ public final class CommandReply implements Message {
     }
 
     /**
-     * A reply for Ratis.
+     * Wraps a reply for Ratis.
      *
-     * @param awaited whether the command came to this peer: elsewhere nobody waits for the reply
+     * @param awaited whether this peer received the command, so that a caller waits here
      */
     static Message of(Reply reply, boolean awaited) {
         ByteString bytes = bytes(reply);
@@ -41,7 +42,7 @@ public final class CommandReply implements Message {
         return awaited ? new CommandReply(bytes) : Message.valueOf(PLAN_AGAIN);
     }
 
-    /** The replies to a batch, whose callers wait here. */
+    /** Wraps the replies to a batch that this peer received. */
     static Message of(List<Reply> replies) {
         return new CommandReply(UnsafeByteOperations.unsafeWrap(BatchCodec.ofReplies(replies)));
     }

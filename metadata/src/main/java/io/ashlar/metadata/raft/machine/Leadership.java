@@ -10,39 +10,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What the state machine asks of, and tells, the part that knows whether this peer leads. */
+/**
+ * The state machine's access to this peer's Raft role, and to the state that only a leader keeps in
+ * memory.
+ */
 public interface Leadership {
 
-    /** Whether this peer leads and has applied what its predecessors committed. */
+    /** Returns whether this peer is the leader and has applied all entries of earlier terms. */
     boolean leads();
 
-    /** Completes with whether it {@link #leads} and no other peer can have been elected by now. */
+    /**
+     * Completes with whether this peer {@link #leads} and no other leader can have been elected.
+     */
     CompletableFuture<Boolean> confirm();
 
-    /** This peer has begun to lead. */
+    /** Called when this peer has become the leader. */
     void begin();
 
-    /** A server gave a sign of life. */
+    /** Records a storage server's heartbeat. */
     void heard(Query.Heartbeat heartbeat);
 
-    /** A runner sent a heartbeat. */
+    /** Records a backup runner's heartbeat. */
     void heard(Query.RunnerHeartbeat heartbeat);
 
-    /** A handover is wanted: its holder is to be told. */
+    /** Records a requested handover, to be passed to the lease holder. */
     void wanted(Answer.Handover handover);
 
-    /** What a server is to hand over now. */
+    /** Returns the handovers that a lease holder should carry out now. */
     List<Answer.Handover> handovers(TablesView tables, ServerId holder);
 
-    /** Clients are to connect anew: all servers are to be told. */
+    /** Records a request that clients reconnect, to be passed to all servers. */
     void wanted(Answer.Reconnect reconnect);
 
-    /** What to tell every server now. */
+    /** Returns the reconnect requests that are current. */
     List<Answer.Reconnect> reconnects();
 
-    /** The group as this peer sees it. */
+    /** Returns this peer's view of the group. */
     GroupState group(long appliedIndex);
 
-    /** What a server has to ask for, if that is known. */
+    /** Returns which work a server should query for; empty if that is not known yet. */
     Optional<Notice> notice(ServerId server);
 }

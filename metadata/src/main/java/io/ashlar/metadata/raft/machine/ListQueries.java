@@ -23,7 +23,7 @@ final class ListQueries implements AutoCloseable {
     private final ThreadPoolExecutor executor;
     private final LongSupplier clock;
 
-    /** With half of the processors, and four at most. */
+    /** Uses half of the processors, and four at most. */
     ListQueries() {
         this(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4), System::nanoTime);
     }
@@ -41,7 +41,7 @@ final class ListQueries implements AutoCloseable {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Whether the cost of a query grows with the cluster, and no client's I/O waits for it. */
+    /** Returns whether a query's cost grows with the cluster, and no client's I/O waits for it. */
     static boolean accepts(Query query) {
         return query instanceof Query.ListVolumes
                 || query instanceof Query.ListSnapshots
@@ -53,7 +53,7 @@ final class ListQueries implements AutoCloseable {
                 || (query instanceof Query.ShowStatus status && !status.brief());
     }
 
-    /** Fails with {@link ReadException}, which clients retry, if the query is dropped. */
+    /** Runs a query. If it is dropped, it fails with {@link ReadException}, which clients retry. */
     <T> CompletableFuture<T> submit(Supplier<T> query) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         long deadline = clock.getAsLong() + ClientSettings.REQUEST_TIMEOUT.toNanos();

@@ -12,35 +12,35 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Answers to queries that wait until coordinators are as far as each other: at once when they are,
- * else after a moment as they stand, and who asked asks again. They hold writes back meanwhile, and
- * asking now and then would cost that much more. Thread-safe.
+ * Answers the long polls with which the coordinators of a snapshot group wait for each other. A
+ * poll completes as soon as all snapshots have reached the requested stage, or after 250 ms with
+ * their current state, and the caller then polls again. Coordinators hold back writes while they
+ * wait, so periodic polling would stall clients for longer. Thread-safe.
  */
 final class LongPollQueries {
 
-    /** Well below the time after which a client takes a peer for dead. */
+    /** Well below the client's request timeout. */
     private static final Duration MAX_WAIT = Duration.ofMillis(250);
 
     private final Function<Query, Answer> read;
     private final Map<Query.AwaitSnapshots, CompletableFuture<Answer>> pending =
             new ConcurrentHashMap<>();
 
-    /**
-     * Nobody waits yet.
-     *
-     * @param read answers from the tables as they are now
-     */
+    /** Creates an instance whose {@code read} function answers from the current tables. */
     LongPollQueries(Function<Query, Answer> read) {
         this.read = read;
     }
 
-    /** All who ask the same wait for the same, which knows nothing of how many they are. */
+    /**
+     * Starts or joins a long poll. Equal queries share one future, so memory use does not grow with
+     * the number of callers.
+     */
     CompletableFuture<Answer> await(Query.AwaitSnapshots query) {
         CompletableFuture<Answer> own = new CompletableFuture<>();
         Optional<CompletableFuture<Answer>> earlier =
                 Optional.ofNullable(pending.putIfAbsent(query, own));
         CompletableFuture<Answer> answer = earlier.orElse(own);
-        recheck(query, answer); // only now: whatever is applied later finds it
+        recheck(query, answer); // after registering, so that no applied entry is missed
         if (earlier.isEmpty()) {
             CompletableFuture.delayedExecutor(
                             MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
@@ -56,7 +56,7 @@ final class LongPollQueries {
         }
     }
 
-    /** The tables have changed. */
+    /** Checks all pending polls after the tables have changed. */
     void recheck() {
         pending.forEach(this::recheck);
     }

@@ -15,24 +15,28 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * What a leader makes of the commands of one call. Each is planned as if it had come alone at the
- * same moment: against the applied tables and what is proposed.
+ * The leader's plan for the commands of one call. Each command is planned as if it had arrived
+ * alone at the same moment: against the applied tables and the proposals in flight.
  *
- * @param asked how many commands the call has
- * @param plans of its first commands; empty where one changes nothing. The caller sends the others
- *     again
- * @param events for the log, one for each proposal
+ * @param asked the number of commands in the call
+ * @param plans one for each command of a prefix, empty if the command changes nothing. The caller
+ *     sends the remaining commands again
+ * @param events the content of the log entry: one event for each proposal
  */
 record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<Stamped> events) {
 
-    /** No command is added once the volumes have so many: bounds the entry and its replies. */
+    /**
+     * No command is added once the volumes have this many extents. Bounds the entry and replies.
+     */
     static final int MAX_EXTENTS = 256;
 
     /**
-     * Plans as many commands as fit; one event at most until all peers can apply several.
+     * Plans as many commands as fit into an entry. An entry has at most one event until all peers
+     * support batches.
      *
-     * @param millis since 1970: the log has the time, for applying it must not read a clock
-     * @param nanos on the clock of the proposals
+     * @param millis the wall-clock time, which goes into the log because applying must not read a
+     *     clock
+     * @param nanos the time on the monotonic clock of the proposals
      */
     static PlannedEntry of(
             TablesView tables,
@@ -44,7 +48,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         int written = tables.tally().level();
         IntPredicate known = level -> written >= level || group.knows(level);
         long at = known.test(Stamped.TIMED) ? millis : 0;
-        // An earlier version halts at a batch. Leases alone must not bar a peer's way back to it.
+        // Earlier versions halt at a batch. Lease traffic alone must not rule out a downgrade.
         boolean mayBatch =
                 written >= Stamped.RENUMBERED
                         || commands.stream().allMatch(Command.CreateVolume.class::isInstance);
@@ -75,7 +79,7 @@ record PlannedEntry(int asked, List<Optional<Proposals.Proposal>> plans, List<St
         return event instanceof Event.VolumeCreated created ? created.extents().size() : 1;
     }
 
-    /** One for each plan, from those to the events. */
+    /** Expands the replies to the events into one reply for each plan. */
     List<Reply> replies(List<Reply> toEvents) {
         Iterator<Reply> next = toEvents.iterator();
         List<Reply> replies = new ArrayList<>();

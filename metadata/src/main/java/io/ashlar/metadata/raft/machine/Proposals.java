@@ -13,22 +13,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What this leader has proposed and not applied yet. Whoever plans meanwhile sees tables without
- * it: volumes made at once would all be placed where there was most room before any of them.
- * Thread-safe.
+ * Tracks the events that this leader has proposed but not yet applied. The planner does not see
+ * them in the tables, so it would place concurrently created volumes all on the same emptiest
+ * devices. Thread-safe.
  */
 final class Proposals {
 
-    /** Ratis may drop a request and not say so: older ones will not come. */
+    /** Ratis may drop a request silently, so a proposal is forgotten after this time. */
     private static final long EXPIRY_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
-     * @param since when it was proposed, on the clock of {@link System#nanoTime}
-     * @param late whether it makes something while others that do are under way
+     * A proposed event.
+     *
+     * @param since when it was proposed, by {@link System#nanoTime}
+     * @param late whether it allocates ids while another such proposal is in flight
      */
     record Proposal(Event event, long since, boolean late) {}
 
-    /** Those that make something. */
+    /** The proposals that allocate ids. */
     private final Set<Proposal> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
 
     synchronized Proposal begin(Event event, long now) {
@@ -45,12 +47,12 @@ final class Proposals {
         inFlight.remove(proposal);
     }
 
-    /** Another leadership begins: what the last one proposed is applied, or will not be. */
+    /** Starts a new leader term. Earlier proposals have been applied by now, or never will be. */
     synchronized void restart() {
         inFlight.clear();
     }
 
-    /** What the volumes that are being made will take of each device. */
+    /** Returns how much of each device the volumes being created will use. */
     synchronized Map<DeviceId, Usage> inFlightUsage() {
         Map<DeviceId, Usage> taken = new HashMap<>();
         for (Proposal proposal : inFlight) {

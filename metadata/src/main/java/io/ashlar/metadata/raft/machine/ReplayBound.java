@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bounds the events that a peer replays at its start. Ratis takes a snapshot after so many entries;
- * this asks for one when batches have brought as many events besides. For the thread that applies
- * the log.
+ * Bounds the number of events that a peer replays when it starts. Ratis takes a snapshot after a
+ * fixed number of entries, but a batched entry holds many events. This class requests a snapshot
+ * when the extra events reach that number. For the thread that applies the log.
  */
 final class ReplayBound {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayBound.class);
@@ -23,23 +23,23 @@ final class ReplayBound {
     private long threshold = Long.MAX_VALUE;
     private long uncounted;
 
-    /** Before the first entry is applied. */
+    /** Must be called before the first entry is applied. */
     void start(RaftServer running) {
         server = Optional.of(running);
         threshold = RaftServerConfigKeys.Snapshot.autoTriggerThreshold(running.getProperties());
     }
 
-    /** A snapshot holds all that is applied. */
+    /** Resets the count after a snapshot. */
     void restart() {
         uncounted = 0;
     }
 
-    /** An entry with so many events was applied. */
+    /** Counts an applied entry with this many events. */
     void applied(int events) {
         uncounted += events - 1;
         if (uncounted >= threshold) {
             restart();
-            // Beside the caller: Ratis takes a lock under which it may wait for that one.
+            // On another thread: Ratis takes a lock under which it may wait for this one.
             server.ifPresent(running -> Thread.startVirtualThread(() -> requestSnapshot(running)));
         }
     }

@@ -18,16 +18,18 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies of the tables that clients fetch part by part. Each is one read at one point of the log,
- * on a thread of its own that waits until the next part is asked for: so a copy costs no memory,
- * and the group goes on meanwhile. Thread-safe.
+ * Serves consistent copies of the tables, which clients fetch in parts. Each copy is a single read
+ * at one log index. Its thread waits until the client requests the next part, so a copy holds only
+ * one part in memory and the group keeps working meanwhile. Thread-safe.
  */
 final class TableCopies implements AutoCloseable {
 
-    /** Bounds an answer: a row has a few hundred bytes, but for volumes of thousands of extents. */
+    /**
+     * Bounds a reply. A row has a few hundred bytes, except for volumes with thousands of extents.
+     */
     private static final int ROWS = 1000;
 
-    /** A client that asks for nothing more has gone. */
+    /** A copy is abandoned if the client requests no part for this long. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final LiveTables tables;
@@ -37,7 +39,7 @@ final class TableCopies implements AutoCloseable {
         this.tables = tables;
     }
 
-    /** A part, as soon as it is read. */
+    /** Returns a future for the requested part. */
     CompletableFuture<Answer> part(Query.CopyTables query) {
         Optional<Copy> copy =
                 Optional.ofNullable(
@@ -55,7 +57,9 @@ final class TableCopies implements AutoCloseable {
                         + "started it: begin again");
     }
 
-    /** Before the tables are replaced or closed, which waits for all who read them. */
+    /**
+     * Ends all copies. Call it before the tables are replaced or closed, which waits for readers.
+     */
     @Override
     public void close() {
         open.values().forEach(Copy::end);
@@ -73,7 +77,7 @@ final class TableCopies implements AutoCloseable {
             this.reader = Thread.ofPlatform().daemon().name("table-copy").start(this::read);
         }
 
-        /** Who hears no answer in time asks for the same part again. */
+        /** Returns the next part, or the previous one again for a client that timed out. */
         synchronized CompletableFuture<Answer> part(int wanted) {
             if (wanted == newest + 1) {
                 newest = wanted;
@@ -104,10 +108,10 @@ final class TableCopies implements AutoCloseable {
                             return part;
                         });
                 last.publish(true);
-                // The last part may be asked for again.
+                // The client may request the last part again.
                 TimeUnit.MILLISECONDS.sleep(TIMEOUT.toMillis());
             } catch (InterruptedException | Abandoned e) {
-                // Nobody wants the rest, or nobody may have it.
+                // The client has gone, or the tables are being closed.
             } finally {
                 open.remove(id);
             }
@@ -117,7 +121,7 @@ final class TableCopies implements AutoCloseable {
             reader.interrupt();
         }
 
-        /** Rows that are to go out together. */
+        /** The rows of one reply. */
         private final class Part {
             private List<TableRow> rows = new ArrayList<>();
 
@@ -144,7 +148,7 @@ final class TableCopies implements AutoCloseable {
         }
     }
 
-    /** Ends a read in its midst. */
+    /** Aborts a read of the tables. */
     private static final class Abandoned extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the leader shows of a volume that has a backup or a backup schedule. */
+/** The leader's metrics for a volume that has a backup or a backup schedule. */
 record BackupSample(
         @Meaning("Age of the snapshot in its last good backup; before the first, of its schedule.")
                 long ageSeconds,
@@ -21,7 +21,7 @@ record BackupSample(
         @Meaning("Whether one of its schedules has not succeeded for two periods and a minute.")
                 boolean overdue) {
 
-    /** By the volume's name, at a time in ms since 1970. */
+    /** Returns the samples by volume name; {@code now} is in milliseconds since the epoch. */
     static Map<String, BackupSample> of(TablesView tables, long now) {
         Map<VolumeId, List<JobRow>> jobs = new HashMap<>();
         Map<VolumeId, Long> since = new HashMap<>();

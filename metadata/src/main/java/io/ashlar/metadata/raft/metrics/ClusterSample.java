@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * What the leader shows of the cluster. Volumes that nobody uses count as well, though no server
- * coordinates them.
+ * The leader's metrics for the whole cluster. They include unused volumes, which no server
+ * coordinates.
  */
 record ClusterSample(
         @Meaning("Volumes that exist.") int volumes,

@@ -2,7 +2,7 @@ package io.ashlar.metadata.raft.metrics;
 
 import io.ashlar.common.metrics.Meaning;
 
-/** What a metadata peer shows of itself and of the group as it sees it. */
+/** A metadata peer's metrics for itself and for its view of the group. */
 record GroupSample(
         @Meaning("Whether this peer leads, and has applied what its predecessors committed.")
                 boolean leader,

@@ -23,18 +23,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shows how a metadata peer is, and while it leads, how the cluster is. A thread of its own looks
- * every two seconds for a change: a scraper waits for no lock of the tables.
+ * Exports the metrics of a metadata peer and, while it is the leader, of the cluster. Its own
+ * thread checks for changes every two seconds, so a scrape never waits for the tables' lock.
  */
 public final class PeerMetrics implements Export {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerMetrics.class);
     private static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Files change without the log, too: RocksDB compacts. */
+    /** File sizes also change without new entries, when RocksDB compacts. */
     private static final long MEASURE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** While this stays the same, so does all that is shown, but for file sizes and backup ages. */
+    /** While this is unchanged, so are all metrics except file sizes and backup ages. */
     private record State(
             boolean leading,
             boolean leaderKnown,
@@ -96,8 +96,8 @@ public final class PeerMetrics implements Export {
                 shownAt = now;
             }
         } catch (IOException | RuntimeException e) {
-            // Before it is a member, while its log is opened, and while a snapshot replaces the
-            // tables.
+            // Expected before the peer has joined, while its log opens, and while a snapshot is
+            // installed.
             LOG.debug("{}: cannot sample the metrics now", peer, e);
         }
     }

@@ -6,7 +6,7 @@ import io.ashlar.metadata.table.TablesView;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What the leader shows of a server. */
+/** The leader's metrics for one storage server. */
 record ServerSample(
         @Meaning("Whether it has a session: else it is gone, frozen or cut off.") boolean alive,
         @Meaning("Whether it is to give all its mirrors away.") boolean draining) {

@@ -9,14 +9,17 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
-/** The gRPC streams that a peer offers beside those of Ratis: plain bytes, one answer each. */
+/**
+ * Defines the gRPC service that a peer offers beside Ratis' own. Its messages are plain bytes, and
+ * each request gets one reply.
+ */
 public final class ByteStreams {
     public static final String SERVICE = "ashlar.Metadata";
 
-    /** For a server's heartbeats: {@link HeartbeatStreamHandler}. */
+    /** The stream that carries a storage server's heartbeats. */
     public static final MethodDescriptor<ByteString, ByteString> READ = method("Read");
 
-    /** A window that is stated is not measured, with pings. */
+    /** A fixed flow-control window turns off the pings with which gRPC would tune it. */
     private static final int WINDOW_BYTES = 1 << 20;
 
     private ByteStreams() {}
@@ -28,7 +31,9 @@ public final class ByteStreams {
                 .build();
     }
 
-    /** Of a channel whose listeners run on its event loop, and must not block. */
+    /**
+     * Returns a builder for a channel whose listeners run on its event loop, and must not block.
+     */
     public static NettyChannelBuilder channel(String peer, Optional<SslContext> tls) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(peer)

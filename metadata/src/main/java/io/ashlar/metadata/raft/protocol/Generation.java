@@ -3,9 +3,9 @@ package io.ashlar.metadata.raft.protocol;
 import java.time.Instant;
 
 /**
- * The upper bits of a Raft term. Elections count in the lower 20; an operator who has the group go
- * on from other tables, by an override or an import, begins a higher generation. That tells a
- * deliberate restart from a rollback.
+ * The upper bits of a Raft term. Elections count in the lower 20 bits. An override or an import,
+ * with which an operator restarts the group from other tables, begins a higher generation. Servers
+ * can therefore tell a deliberate restart from a rollback.
  */
 public final class Generation {
 
@@ -17,12 +17,12 @@ public final class Generation {
         return term >> ELECTION_BITS;
     }
 
-    /** The first term of the generation after that of this term. */
+    /** Returns the first term of the next generation. */
     public static long termAfter(long term) {
         return (of(term) + 1) << ELECTION_BITS;
     }
 
-    /** The first term of a group whose predecessor's terms are unknown. */
+    /** Returns the first term for a group that does not know its predecessor's terms. */
     public static long termAt(Instant time) {
         return time.getEpochSecond() << ELECTION_BITS;
     }

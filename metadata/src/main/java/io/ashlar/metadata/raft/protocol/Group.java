@@ -9,9 +9,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * What Raft calls the group and its peers. Both follow from addresses alone, because addresses are
- * all that a client is given: the group has one id in every cluster (the cluster's own id keeps
- * clusters apart) and a peer's Raft id is its address.
+ * The Raft ids of the group and its peers. Clients know only addresses, so a peer's id is derived
+ * from its address, and the group id is the same in every cluster. Ashlar's own cluster id keeps
+ * clusters apart.
  */
 public final class Group {
 
@@ -20,7 +20,7 @@ public final class Group {
 
     private Group() {}
 
-    /** No character in it has a meaning in metric and JMX names. */
+    /** Derives an id without characters that are special in metric and JMX names. */
     public static RaftPeerId peerId(HostPort address) {
         return RaftPeerId.valueOf(address.toString().replaceAll("[^A-Za-z0-9]", "_"));
     }

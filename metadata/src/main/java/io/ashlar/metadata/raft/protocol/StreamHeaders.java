@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 
 /**
- * The headers in which a storage server names its process when it opens a {@link HeartbeatStream}.
+ * The gRPC headers in which a storage server names its process when it opens a heartbeat stream.
  */
 public final class StreamHeaders {
 
@@ -34,7 +34,7 @@ public final class StreamHeaders {
                                 .map(nonce -> new Holder(server, nonce)));
     }
 
-    /** What cannot be read was not said. */
+    /** Treats a malformed header as absent. */
     private static <T> Optional<T> read(
             Metadata headers, Metadata.Key<String> key, Function<String, T> parser) {
         try {

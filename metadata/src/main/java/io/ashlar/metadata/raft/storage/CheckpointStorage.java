@@ -24,14 +24,14 @@ import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where snapshots are: {@code checkpoints/TERM_INDEX/}, each a RocksDB checkpoint. Ratis sends a
- * snapshot to a peer file by file and then replaces that peer's whole directory {@code checkpoints}
- * by what it received, so the live tables are elsewhere. Which snapshot is the newest is asked for
- * with every append: it is remembered, not looked up.
+ * Stores Raft snapshots as RocksDB checkpoints in {@code checkpoints/TERM_INDEX/}. Ratis sends a
+ * snapshot file by file and then replaces the receiver's whole {@code checkpoints} directory, so
+ * the live tables must be elsewhere. Ratis asks for the newest snapshot on every append, so that
+ * one is cached.
  */
 public final class CheckpointStorage implements StateMachineStorage {
 
-    /** More than one: a leader may still be sending an old one, and nobody counts references. */
+    /** More than one: a leader may still be sending an old snapshot, and there is no refcount. */
     public static final int RETAINED = 3;
 
     private static final String DIRECTORY = "checkpoints";
@@ -45,7 +45,7 @@ public final class CheckpointStorage implements StateMachineStorage {
         this.disk = disk;
     }
 
-    /** A checkpoint that is complete. */
+    /** A complete checkpoint. */
     public record Checkpoint(TermIndex entry, Path directory, SnapshotInfo info) {}
 
     @Override
@@ -53,7 +53,7 @@ public final class CheckpointStorage implements StateMachineStorage {
         open(storage.getStorageDir().getRoot().toPath());
     }
 
-    /** Finds the snapshots below a directory, and tidies up what a sudden end left there. */
+    /** Finds the snapshots below a directory, and cleans up after a crash. */
     public void open(Path directory) throws IOException {
         root = directory;
         restore();
@@ -71,7 +71,7 @@ public final class CheckpointStorage implements StateMachineStorage {
         return root.resolve(DIRECTORY);
     }
 
-    /** Up to where the newest snapshot of a peer that does not run holds the log. */
+    /** Returns the last log entry in the newest snapshot of a stopped peer. */
     public static Optional<TermIndex> newest(Path root) throws IOException {
         Path directory = root.resolve(DIRECTORY);
         return Files.isDirectory(directory)
@@ -90,8 +90,8 @@ public final class CheckpointStorage implements StateMachineStorage {
     }
 
     /**
-     * Ratis publishes a snapshot in three steps: the old directory gets another name, the new one
-     * gets its place, the old one is deleted. After the first alone the old one is all there is.
+     * Recovers from an interrupted install. Ratis renames the old directory, moves the new one into
+     * place, and deletes the old one. After only the first step, the old one must be restored.
      */
     private void restore() throws IOException {
         for (Path old : list(root).reversed()) {
@@ -105,21 +105,21 @@ public final class CheckpointStorage implements StateMachineStorage {
         }
     }
 
-    /** Puts what Ratis has received on stable storage; it does not do so itself. */
+    /** Syncs a received snapshot, which Ratis does not do itself. */
     public void syncReceived() throws IOException {
         disk.syncTree(getTmpDir().toPath());
     }
 
-    /** After a snapshot is published. */
+    /** Makes the rename of an installed snapshot durable, and loads that snapshot. */
     public void published() throws IOException {
         disk.sync(root);
         reload();
     }
 
     /**
-     * A snapshot begins to arrive: whatever else was received was interrupted.
+     * Deletes the remains of interrupted transfers when a new one begins.
      *
-     * @param transfer what Ratis calls this one
+     * @param transfer Ratis' request id for the new transfer
      */
     void deleteTransfersExcept(String transfer) throws IOException {
         for (Path received : list(getTmpDir().toPath())) {
@@ -129,7 +129,7 @@ public final class CheckpointStorage implements StateMachineStorage {
         }
     }
 
-    /** Looks up the newest snapshot after the directory was replaced. */
+    /** Finds the newest snapshot after the directory was replaced. */
     void reload() throws IOException {
         List<Checkpoint> all = all();
         newest = all.isEmpty() ? Optional.empty() : Optional.of(all.getLast());
@@ -139,21 +139,21 @@ public final class CheckpointStorage implements StateMachineStorage {
         return newest;
     }
 
-    /** Where to make a checkpoint that {@link #complete} then publishes. */
+    /** Returns the path at which to create a checkpoint for {@link #complete}. */
     public Path begin(TermIndex entry) throws IOException {
         Path next = checkpoints().resolve(name(entry) + ".next");
         FileTree.delete(next);
         return next;
     }
 
-    /** Publishes a checkpoint: from here on it is the newest snapshot. */
+    /** Publishes a checkpoint as the newest snapshot. */
     public void complete(TermIndex entry, Path next) throws IOException {
         Path target = checkpoints().resolve(name(entry));
         if (Files.exists(target)) {
             FileTree.delete(next);
         } else {
             Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
-            // Before the log behind it goes.
+            // The rename must be durable before Ratis purges the log.
             disk.sync(checkpoints());
         }
         newest = Optional.of(checkpoint(entry, target));
@@ -185,7 +185,7 @@ public final class CheckpointStorage implements StateMachineStorage {
         return new Checkpoint(entry, directory, new FileListSnapshotInfo(files, entry));
     }
 
-    // Ratis computes the digest where it is null.
+    // Ratis computes the digest if it is null.
     @NullUnmarked
     private static FileInfo fileInfo(Path file) {
         return new FileInfo(file, null);

@@ -9,11 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What makes files outlive a power cut. */
+/** Syncs files to stable storage. Tests replace it to observe or fail syncs. */
 @FunctionalInterface
 public interface Disk {
 
-    /** The machine's own. */
+    /** Calls {@code fsync}. */
     Disk REAL =
             path -> {
                 try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
@@ -21,10 +21,10 @@ public interface Disk {
                 }
             };
 
-    /** Puts a file's content, or a directory's entries, on stable storage. */
+    /** Syncs a file's content or a directory's entries. */
     void sync(Path path) throws IOException;
 
-    /** The same for a directory and all below it: what an entry names is there before it. */
+    /** Syncs a directory tree, children before their parent. */
     default void syncTree(Path root) throws IOException {
         List<Path> inner;
         try (Stream<Path> tree = Files.walk(root)) {

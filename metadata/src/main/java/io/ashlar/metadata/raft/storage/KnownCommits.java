@@ -20,13 +20,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The highest commit index that each other peer has reported. The leader passes these on with every
- * request. A peer commits only what is on its disk, and never truncates it: a log that ends earlier
- * has been rolled back. Thread-safe.
+ * Records the highest commit index that each other peer has reported. The leader forwards these
+ * indexes with every request. A peer commits only entries that are on its disk, and never truncates
+ * them, so a log that ends earlier has been rolled back. Thread-safe.
  */
 public final class KnownCommits {
 
-    /** In the peer's directory. Each line has a Raft id and an index. */
+    /** The file in the peer's directory. Each line has a Raft id and an index. */
     public static final String FILE = "commits";
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownCommits.class);
@@ -37,7 +37,7 @@ public final class KnownCommits {
     private final Object saving = new Object();
     private String saved;
 
-    /** Reads the file; a directory of an earlier version has none. */
+    /** Reads the file. Directories of earlier versions have none. */
     public KnownCommits(Path directory) throws IOException {
         this.file = directory.resolve(FILE);
         if (Files.exists(file)) {
@@ -53,7 +53,7 @@ public final class KnownCommits {
         this.saved = text(UnaryOperator.identity());
     }
 
-    /** Takes over what Ratis has in memory, and forgets peers that have left the group. */
+    /** Merges the indexes that Ratis has in memory, and forgets peers that have left the group. */
     public synchronized void update(Division division) {
         if (!division.getInfo().getLifeCycleState().isRunning()) {
             return; // its log may not be open
@@ -64,19 +64,19 @@ public final class KnownCommits {
                 indexes.merge(peer.toString(), info.getCommitIndex(), Math::max);
             }
         }
-        // Until the log is read, and while a leader fills an empty one, the members are not known.
+        // The members are unknown until the log is read, and while a leader fills an empty log.
         if (division.getInfo().getLeaderId() != null) {
             indexes.keySet()
                     .removeIf(id -> division.getRaftConf().getPeer(RaftPeerId.valueOf(id)) == null);
         }
     }
 
-    /** The index that this peer's log must reach. */
+    /** Returns the index that the given peer's log must reach. */
     public synchronized long of(RaftPeerId peer) {
         return indexes.getOrDefault(peer.toString(), RaftLog.INVALID_LOG_INDEX);
     }
 
-    /** Writes the file if anything has changed. Elections do not wait for the disk meanwhile. */
+    /** Writes the file if it has changed, without holding the lock that elections need. */
     public void save() throws IOException {
         synchronized (saving) {
             String text = text(UnaryOperator.identity());
@@ -87,7 +87,7 @@ public final class KnownCommits {
         }
     }
 
-    /** The file's content, with the peers renamed. */
+    /** Returns the file's content, with the peers' ids mapped by {@code rename}. */
     public synchronized String text(UnaryOperator<String> rename) {
         return indexes.entrySet().stream()
                 .map(peer -> rename.apply(peer.getKey()) + " " + peer.getValue() + "\n")

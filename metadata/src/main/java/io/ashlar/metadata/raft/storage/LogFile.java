@@ -19,27 +19,27 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 
 /**
- * One file of a Raft log, as Ratis writes it: a header; of each entry its length as a varint, the
- * entry, and a CRC-32C of both; zeros, in the file that is still written to.
+ * Parses one segment file of a Ratis log. After the header, each entry consists of its length as a
+ * varint, its bytes, and a CRC-32C of both. The open segment is preallocated, so it ends in zeros.
  */
 public final class LogFile {
 
     private static final Pattern NAME =
             Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))(?:\\.[^.]*)?");
 
-    /** Ratis syncs after so many entries at the latest: of more a power cut takes none. */
+    /** Ratis syncs at least once per this many entries, so a power cut cannot lose more. */
     public static final int MAX_UNSYNCED_ENTRIES = 128;
 
-    /** What a disk writes whole or not at all. */
+    /** The unit that a disk writes atomically. */
     private static final int SECTOR = 512;
 
-    /** So many zeros are no accident. */
+    /** This many zeros at the end of a sector indicate that it was never written. */
     private static final int LOST_SECTOR_ZEROS = 8;
 
-    /** The most bytes of an entry's length. */
+    /** The maximum size of the varint that holds an entry's length. */
     private static final int MAX_LENGTH_BYTES = 4;
 
-    /** Of the entry's first field, its term. */
+    /** The protobuf tag of an entry's first field, its term. */
     private static final byte FIRST_TAG = 1 << 3;
 
     private final Name name;
@@ -54,7 +54,7 @@ public final class LogFile {
         this.end = end;
     }
 
-    /** What the name of a file says; empty if it is none of the log's. */
+    /** Parses a file name; empty if the file is not a log segment. */
     static Optional<Name> name(Path path) {
         Matcher name = NAME.matcher(path.getFileName().toString());
         if (!name.matches()) {
@@ -69,15 +69,15 @@ public final class LogFile {
                         : new Name(path, Long.parseLong(name.group(1)), OptionalLong.empty()));
     }
 
-    /** Which entries a file is to hold. */
+    /** A segment's path, and the range of entries that its name declares. */
     public record Name(Path path, long first, OptionalLong last) {
 
-        /** Whether more may come. */
+        /** Returns whether this is the segment to which Ratis appends. */
         boolean isOpen() {
             return last.isEmpty();
         }
 
-        /** The same of a closed file that ends earlier. */
+        /** Returns the file name that this segment has if it is closed at {@code end}. */
         String upTo(long end) {
             return "log_" + first + "-" + end;
         }
@@ -87,7 +87,7 @@ public final class LogFile {
         }
     }
 
-    /** Reads a file. */
+    /** Reads a segment, and finds its valid prefix. */
     public static LogFile read(Name name) throws IOException {
         byte[] bytes = Files.readAllBytes(name.path());
         int header = SegmentedRaftLogFormat.getHeaderLength();
@@ -103,7 +103,7 @@ public final class LogFile {
         return new LogFile(name, bytes, validEntries, at);
     }
 
-    /** Where the whole entry ends that begins here; here, if none does. */
+    /** Returns the end of the valid entry at {@code at}, or {@code at} if there is none. */
     private static int next(byte[] bytes, int at) {
         int end = at + size(bytes, at);
         if (end == at || end > bytes.length || bytes[body(bytes, at)] != FIRST_TAG) {
@@ -116,7 +116,7 @@ public final class LogFile {
                 : at;
     }
 
-    /** How long the entry is that begins here, by its own word; 0 if none does. */
+    /** Returns the declared size of the entry at {@code at}, or 0 if it has no valid length. */
     private static int size(byte[] bytes, int at) {
         int body = body(bytes, at);
         int length = 0;
@@ -126,7 +126,7 @@ public final class LogFile {
         return length == 0 ? 0 : body - at + length + Integer.BYTES;
     }
 
-    /** Where the length ends that begins here; there, if it is none. */
+    /** Returns the end of the length varint at {@code at}, or {@code at} if it is invalid. */
     private static int body(byte[] bytes, int at) {
         int body = at;
         while (body < bytes.length && bytes[body] < 0) {
@@ -135,36 +135,35 @@ public final class LogFile {
         return body < bytes.length && body - at < MAX_LENGTH_BYTES ? body + 1 : at;
     }
 
-    /** What it is to hold. */
     Name name() {
         return name;
     }
 
-    /** How many entries from its beginning on are whole. */
+    /** Returns the number of entries in the valid prefix. */
     long validEntries() {
         return validEntries;
     }
 
-    /** Where the last of these ends. */
+    /** Returns the byte offset at which the valid prefix ends. */
     int end() {
         return end;
     }
 
-    /** Whether it holds what it is to hold, and nothing else, as a log that was closed does. */
+    /** Returns whether the file holds exactly its entries, as it does after a clean shutdown. */
     boolean isComplete() {
         return name.isOpen() ? end == bytes.length : validEntries == name.count();
     }
 
-    /** Whether only the room for more follows the whole entries. */
+    /** Returns whether only preallocated space follows the valid prefix. */
     boolean endsInZeros() {
         return isZero(end, bytes.length);
     }
 
     /**
-     * Whether what follows the last whole entry may be writes that a power cut or a kill has cut
-     * short, so that nobody was told that they are safe. A sync writes all that was before it. So a
-     * sector is missing, which still has the zeros of a new file at its end, and no more follows
-     * than one sync writes; or the end of the last entry is missing. Else the entry was whole once.
+     * Returns whether the damage after the valid prefix can be a torn write, which was never
+     * acknowledged. A sync covers all earlier writes, so there are two such cases. Either a sector
+     * still ends in preallocated zeros and no more entries follow than one sync writes, or the end
+     * of the last entry is missing. In any other case the entry was once complete, and is corrupt.
      */
     boolean isTorn() throws IOException {
         if (!name.isOpen()) {
@@ -183,7 +182,7 @@ public final class LogFile {
         return last > bytes.length || bytes[last - 1] == 0 || lacksASector(last);
     }
 
-    /** Where the next whole entry begins, here or later; the end, if there is none. */
+    /** Returns the offset of the next valid entry from {@code from} on, or the file's size. */
     private int entryFrom(int from) {
         int at = from;
         while (at < bytes.length && next(bytes, at) == at) {
@@ -192,7 +191,7 @@ public final class LogFile {
         return at;
     }
 
-    /** Of the last whole entry, whatever is missing before it. */
+    /** Returns the index of the last valid entry, skipping any damage before it. */
     private long lastIndex(int from) throws IOException {
         int last = from;
         for (int at = from; at < bytes.length; at = entryFrom(next(bytes, at))) {
@@ -211,8 +210,9 @@ public final class LogFile {
     }
 
     /**
-     * Whether it ends behind a whole entry, but before the one that its name promises. Ratis drops
-     * entries that another leader has overruled: it makes the file shorter, then renames it.
+     * Returns whether a closed segment ends at an entry boundary, but earlier than its name says.
+     * To drop entries that conflict with a new leader's, Ratis truncates the file and then renames
+     * it.
      */
     boolean isTruncatedAtEntry() {
         return !name.isOpen()
@@ -230,7 +230,7 @@ public final class LogFile {
         return true;
     }
 
-    /** The last whole entry, of one at least. */
+    /** Returns the last entry of the valid prefix, which must not be empty. */
     TermIndex lastValid() throws IOException {
         int entry = SegmentedRaftLogFormat.getHeaderLength();
         for (int next; (next = next(bytes, entry)) < end; ) {
@@ -239,14 +239,14 @@ public final class LogFile {
         return TermIndex.valueOf(entry(entry));
     }
 
-    /** The whole entry that begins here. */
+    /** Parses the valid entry at {@code at}. */
     private LogEntryProto entry(int at) throws IOException {
         int body = body(bytes, at);
         return LogEntryProto.parseFrom(
                 ByteBuffer.wrap(bytes, body, next(bytes, at) - Integer.BYTES - body));
     }
 
-    /** The whole entries. */
+    /** Returns the entries of the valid prefix. */
     public List<LogEntryProto> entries() throws IOException {
         List<LogEntryProto> entries = new ArrayList<>();
         for (int at = SegmentedRaftLogFormat.getHeaderLength(); at < end; at = next(bytes, at)) {
@@ -255,7 +255,7 @@ public final class LogFile {
         return entries;
     }
 
-    /** A file with these entries. */
+    /** Encodes a segment file with these entries. */
     public static byte[] bytesOf(List<LogEntryProto> entries) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         byte[] header = new byte[SegmentedRaftLogFormat.getHeaderLength()];
@@ -269,7 +269,7 @@ public final class LogFile {
         return file.toByteArray();
     }
 
-    /** The header and the whole entries. */
+    /** Returns the header and the valid prefix. */
     byte[] validBytes() {
         return Arrays.copyOf(bytes, end);
     }

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of a peer that does not run. Ratis can only refuse a damaged file or drop all from the
- * first damaged entry on; which of both is right is decided here, before it reads.
+ * Checks and repairs the log of a stopped peer. Ratis can only refuse a damaged segment or drop
+ * everything from the first damaged entry on. This class decides which is safe before Ratis reads
+ * the log.
  */
 public final class LogFiles {
 
@@ -26,11 +27,7 @@ public final class LogFiles {
     private final Path directory;
     private final Disk disk;
 
-    /**
-     * The files below Ratis' directory.
-     *
-     * @param root Ratis' own, of the group
-     */
+    /** Refers to the log below {@code root}, which is Ratis' directory for the group. */
     public LogFiles(Path root, Disk disk) {
         this.root = root;
         this.directory = root.resolve("current");
@@ -38,12 +35,12 @@ public final class LogFiles {
     }
 
     /**
-     * Makes sure that all of it can be read. After a sudden end it ends before a write that was cut
-     * short, and its newest file is written anew: if a sync has failed, the kernel may still show
-     * what is not on the disk, and would not try again.
+     * Ensures that the whole log is readable. After a crash, it discards a torn write and rewrites
+     * the open segment: after a failed sync, the page cache may hold data that is not on the disk
+     * and that the kernel will not write again.
      *
-     * @param torn whether the last process did not close it
-     * @throws StorageException {@code CORRUPT} if an entry is damaged that may have been confirmed
+     * @param torn whether the previous process ended without closing the log
+     * @throws StorageException {@code CORRUPT} if a damaged entry may have been acknowledged
      */
     public void check(boolean torn) throws IOException {
         List<LogFile.Name> names = names();
@@ -72,13 +69,13 @@ public final class LogFiles {
         }
     }
 
-    /** Whether Ratis has closed it: it does not where its thread is interrupted. */
+    /** Returns whether Ratis closed the log cleanly. It does not if its thread was interrupted. */
     public boolean isClosed() throws IOException {
         List<LogFile.Name> names = names();
         return names.isEmpty() || LogFile.read(names.getLast()).isComplete();
     }
 
-    /** Ratis does not go on with a log that ends before the newest snapshot; that has it all. */
+    /** Ratis cannot continue a log that ends before the newest snapshot, which covers all of it. */
     private void deleteIfBehindSnapshot() throws IOException {
         Optional<TermIndex> snapshot = CheckpointStorage.newest(root);
         if (snapshot.isPresent()
@@ -101,7 +98,7 @@ public final class LogFiles {
                         .formatted(next(file), file.end(), file.name().path()));
     }
 
-    /** The last entry before the first damage. */
+    /** Returns the last entry before the first damage. */
     public Optional<TermIndex> end() throws IOException {
         Optional<TermIndex> end = Optional.empty();
         for (LogFile.Name name : names()) {
@@ -116,14 +113,14 @@ public final class LogFiles {
         return end;
     }
 
-    /** Gives up the first damaged entry and all that follow it. */
+    /** Discards the first damaged entry and all later ones. */
     public void truncateAtDamage() throws IOException {
         List<LogFile.Name> names = names();
         for (int i = 0; i < names.size(); i++) {
             LogFile file = LogFile.read(names.get(i));
             if (!file.isComplete()) {
-                // The last first, and the damage at the end: whoever is interrupted can begin
-                // again.
+                // Delete from the end and repair the damage last, so an interrupted run can be
+                // repeated.
                 for (LogFile.Name later : names.subList(i + 1, names.size()).reversed()) {
                     Files.delete(later.path());
                     disk.sync(directory);
@@ -136,7 +133,7 @@ public final class LogFiles {
         deleteIfBehindSnapshot();
     }
 
-    /** Only the whole entries; more may come behind them. */
+    /** Replaces a segment by an open segment that holds only its valid prefix. */
     private void keepValidEntries(LogFile file) throws IOException {
         Path old = file.name().path();
         Path open = directory.resolve("log_inprogress_" + file.name().first());
@@ -150,17 +147,17 @@ public final class LogFiles {
 
     private void replace(LogFile file, Path target) throws IOException {
         Path next = directory.resolve("mended");
-        // 1. complete and durable under another name, 2. renamed: either one or the other is there.
+        // 1. Write and sync under another name. 2. Rename. A crash leaves the old or the new file.
         Files.write(next, file.validBytes());
         disk.sync(next);
         Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
         disk.sync(directory);
     }
 
-    /** The files, oldest first. */
+    /** Returns the segments, oldest first. */
     public List<LogFile.Name> names() throws IOException {
         if (Files.notExists(directory)) {
-            return List.of(); // it died before its first entry
+            return List.of(); // the peer stopped before its first entry
         }
         try (Stream<Path> all = Files.list(directory)) {
             return all.flatMap(path -> LogFile.name(path).stream())

@@ -8,8 +8,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Lets a peer keep the parts of one snapshot only. Ratis gives each transfer a directory, and
- * leaves it there when the transfer breaks off: over a bad link they would fill the disk.
+ * Keeps the chunks of only one incoming snapshot. Ratis creates a directory for each transfer and
+ * leaves it behind if the transfer fails, so a bad link could fill the disk.
  */
 public final class ReceivedSnapshots {
 
@@ -20,8 +20,8 @@ public final class ReceivedSnapshots {
     }
 
     /**
-     * Takes a part. From the first one on, Ratis refuses what comes late of earlier transfers. One
-     * at a time, so that none is deleted that has begun meanwhile.
+     * Installs a chunk. After a transfer's first chunk, Ratis refuses late chunks of earlier ones,
+     * so their files can go. Synchronized, so that a newer transfer is never deleted.
      */
     public synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request)
             throws IOException {

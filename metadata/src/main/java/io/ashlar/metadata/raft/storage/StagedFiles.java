@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Replaces several files of a peer's directory, all or none: 1. the new files are written below
- * {@code staging} and synced, 2. that is renamed to {@code staged}, 3. each file is moved to its
- * place. Whoever locks the directory next finishes step 3.
+ * Replaces several files in a peer's directory atomically. 1. The new files are written below
+ * {@code staging} and synced. 2. That directory is renamed to {@code staged}. 3. Each file is moved
+ * into place. After a crash, the next process that locks the directory finishes step 3.
  */
 public final class StagedFiles {
 
@@ -27,14 +27,14 @@ public final class StagedFiles {
         this.disk = disk;
     }
 
-    /** Notes the new content of a file below the directory. */
+    /** Stages the new content of a file below the directory. */
     public void put(Path file, byte[] content) throws IOException {
         Path copy = staging.resolve(directory.relativize(file));
         Files.createDirectories(copy.resolveSibling(""));
         Files.write(copy, content);
     }
 
-    /** Replaces the files that were put. */
+    /** Replaces all staged files. */
     public void commit() throws IOException {
         disk.syncTree(staging);
         Files.move(staging, staged, StandardCopyOption.ATOMIC_MOVE);

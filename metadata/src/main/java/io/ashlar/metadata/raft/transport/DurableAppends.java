@@ -14,9 +14,9 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * A peer as others see it: it says that it has an entry when the entry is on stable storage. Ratis
- * waits for the entries that a request adds to the log. One that is sent again adds nothing, and
- * would be answered while the first is still being written.
+ * Wraps a Ratis server so that it acknowledges an entry only once the entry is on stable storage.
+ * Ratis waits only for the entries that a request adds to the log. A resent entry adds nothing, so
+ * Ratis would acknowledge it while the first copy is still being written.
  */
 public final class DurableAppends implements InvocationHandler {
 
@@ -60,8 +60,8 @@ public final class DurableAppends implements InvocationHandler {
     }
 
     /**
-     * Ratis commits only what is synced, but may report the leader's commit index. After a power
-     * cut the log would end before this peer's {@link KnownCommits known commit index}.
+     * Ratis commits only synced entries, but may report the leader's commit index as its own. After
+     * a power cut, the log would then end before the commit index that other peers recorded.
      */
     private CompletableFuture<AppendEntriesReplyProto> withTrueCommitIndex(
             AppendEntriesReplyProto reply) {
@@ -76,12 +76,12 @@ public final class DurableAppends implements InvocationHandler {
         }
     }
 
-    /** A snapshot replaces the log, and what was to be written to it is answered by nobody. */
+    /** A snapshot replaces the log, and the appends still pending for that log never complete. */
     private synchronized void forget() {
         earlier = CompletableFuture.completedFuture(true);
     }
 
-    /** Answers after all that came before, whatever has become of them. */
+    /** Replies only after all earlier appends have completed, successfully or not. */
     private synchronized CompletableFuture<AppendEntriesReplyProto> append(
             AppendEntriesRequestProto request) throws Throwable {
         CompletableFuture<AppendEntriesReplyProto> own = peer.appendEntriesAsync(request);

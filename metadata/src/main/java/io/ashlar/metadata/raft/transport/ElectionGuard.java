@@ -24,15 +24,15 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rules for elections that Ratis lacks. A vote leaves this peer only when the {@link ReadLease}
- * that its last reply to a leader supports has ended, and {@link RolledBackPeers} take no part.
- * Thread-safe.
+ * Adds two election rules that Ratis lacks. This peer delays a vote until the {@link ReadLease}
+ * that its last reply to a leader supports has expired, and {@link RolledBackPeers} are kept out of
+ * elections. Thread-safe.
  */
 public final class ElectionGuard {
 
     private static final String KEY = ElectionGuard.class.getName();
 
-    /** The lease, on clocks whose rates are within 1 % of true. */
+    /** The length of the lease, plus a margin for clock rates that are off by up to 1 %. */
     private static final Duration VOTE_DELAY = ReadLease.LENGTH.multipliedBy(102).dividedBy(100);
 
     private final ReadLease lease;
@@ -49,7 +49,7 @@ public final class ElectionGuard {
         this.rolledBack = rolledBack;
     }
 
-    /** Ratis takes these to where its transport is made. */
+    /** Adds this guard to the parameters that Ratis passes to the transport factory. */
     public Parameters into(Parameters parameters) {
         parameters.put(KEY, this, ElectionGuard.class);
         return parameters;
@@ -67,12 +67,12 @@ public final class ElectionGuard {
         return rolledBack;
     }
 
-    /** Whether a leader has reached this process, with entries, a heartbeat or a snapshot. */
+    /** Returns whether a leader has sent this process entries, a heartbeat or a snapshot. */
     public boolean isReached() {
         return reached;
     }
 
-    /** The transport, for Ratis to request votes through. */
+    /** Wraps the transport through which Ratis requests votes. */
     public GrpcServices around(GrpcServices transport, RaftServer server) {
         return (GrpcServices)
                 Proxy.newProxyInstance(
@@ -81,7 +81,7 @@ public final class ElectionGuard {
                         new Outgoing(transport, server, rolledBack));
     }
 
-    /** The transport itself, whether it is guarded or not: Ratis' senders need its class. */
+    /** Unwraps a transport, because Ratis' log appenders cast it to its concrete class. */
     static RaftServerRpc unguarded(RaftServerRpc transport) {
         return Proxy.isProxyClass(transport.getClass())
                         && Proxy.getInvocationHandler(transport) instanceof Outgoing guarded
@@ -102,7 +102,7 @@ public final class ElectionGuard {
         }
     }
 
-    /** The server, for everything that passes requests to it. */
+    /** Wraps the server, to intercept incoming requests. */
     public RaftServer around(RaftServer server) {
         return (RaftServer)
                 Proxy.newProxyInstance(
@@ -146,8 +146,8 @@ public final class ElectionGuard {
     }
 
     /**
-     * Ratis protects a leader only in the pre-vote, and not after a restart. After an election
-     * timeout nothing is left to wait for.
+     * Handles a vote request. Ratis protects a leader only in the pre-vote, and not after a
+     * restart. In an ordinary election the delay has already passed.
      */
     private RequestVoteReplyProto vote(RaftServer server, RequestVoteRequestProto request)
             throws IOException {
@@ -157,7 +157,7 @@ public final class ElectionGuard {
         }
         RequestVoteReplyProto reply = server.requestVote(request);
         if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
-            // From the vote on, the former leader's requests are rejected.
+            // Having voted, this peer rejects the old leader, so its lease cannot be renewed.
             try {
                 TimeUnit.NANOSECONDS.sleep(voteDelayLeftNanos());
             } catch (InterruptedException e) {
@@ -168,7 +168,7 @@ public final class ElectionGuard {
         return reply;
     }
 
-    /** Ratis grants a pre-vote to its own leader, which never asks while it leads. */
+    /** Ratis grants a pre-vote to its current leader, but an active leader never asks for one. */
     private boolean isCloneOfLeader(Division division, RequestVoteRequestProto request) {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         return request.getPreVote()

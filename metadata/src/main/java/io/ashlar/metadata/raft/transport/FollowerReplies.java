@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FollowerReplies {
 
-    /** Requests remembered; Ratis has fewer in flight. A reply to an older one is ignored. */
+    /** More than Ratis has in flight. A reply to an older request is ignored. */
     private static final int IN_FLIGHT = 256;
 
     /**
      * A request in flight.
      *
-     * @param acknowledged the follower's match index, if the request tests that it has that entry
+     * @param acknowledged the follower's match index if the request verifies that entry, else -1
      */
     private record Request(long callId, long term, long sentAt, long acknowledged) {}
 
@@ -27,7 +27,7 @@ public final class FollowerReplies {
     private final @Nullable Request[] requests = new Request[IN_FLIGHT];
     private Optional<Accepted> newest = Optional.empty();
 
-    /** The request is about to be sent to a follower with this match index. */
+    /** Records a request that is about to be sent to a follower with this match index. */
     public synchronized void sending(AppendEntriesRequestProto request, long matchIndex, long now) {
         boolean tests =
                 request.hasPreviousLog() && request.getPreviousLog().getIndex() >= matchIndex;
@@ -36,7 +36,7 @@ public final class FollowerReplies {
                 new Request(callId, request.getLeaderTerm(), now, tests ? matchIndex : -1);
     }
 
-    /** A follower whose log does not match accepts the leader all the same. */
+    /** Records a reply. A follower that reports a log mismatch still accepts the leader. */
     public synchronized void received(AppendEntriesReplyProto reply) {
         long callId = reply.getServerReply().getCallId();
         Request request = requests[slot(callId)];
@@ -47,7 +47,9 @@ public final class FollowerReplies {
         }
     }
 
-    /** Whether the reply shows that the follower lacks an entry which it had acknowledged. */
+    /**
+     * Returns whether the reply shows that the follower lacks an entry that it had acknowledged.
+     */
     synchronized boolean showsLoss(AppendEntriesReplyProto reply) {
         long callId = reply.getServerReply().getCallId();
         Request request = requests[slot(callId)];
@@ -57,7 +59,6 @@ public final class FollowerReplies {
                 && reply.getNextIndex() <= request.acknowledged;
     }
 
-    /** The follower has accepted a request that was sent at that time. */
     private void accepted(long term, long sentAt) {
         if (!acceptedSince(term, sentAt)) {
             newest = Optional.of(new Accepted(term, sentAt));

@@ -19,10 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a leader's log and snapshots to one other peer. Of a peer that is to come into the group,
- * Ratis says that it has caught up when all who send to new peers say so; a sender that has failed
- * is not asked, and the peer would count with nothing on its disk. So this one stays in its place:
- * it is found to make no progress, the change of the group fails, and the new peer asks again.
+ * Replicates the leader's log and snapshots to one peer, and reports that peer's replies to the
+ * {@link ReadLease}.
+ *
+ * <p>Ratis considers a joining peer caught up when all running appenders for joining peers say so.
+ * It does not ask an appender that has failed, so an empty peer would get a vote. This appender
+ * therefore swallows such a failure. Ratis then sees no progress, the membership change fails, and
+ * the new peer asks again.
  */
 public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Follower {
 
@@ -64,8 +67,8 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
     }
 
     /**
-     * Ratis never lowers a match index: it would count entries that the follower has lost, and send
-     * them again only with the next new one.
+     * Ratis never lowers a match index. It would count entries that the follower has lost, and
+     * resend them only together with the next new entry.
      */
     private void resendLostEntries() {
         long next = lostFrom.getAndSet(-1);
@@ -92,7 +95,7 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
         return replies.acceptedSince(term, nanos);
     }
 
-    /** Ratis asks once before each wait, on the sender's thread. */
+    /** Ratis calls this once before each wait, on the appender's thread. */
     @Override
     public long getWaitTimeMs() {
         resendLostEntries();
@@ -109,7 +112,7 @@ public class GuardedLogAppender extends GrpcLogAppender implements ReadLease.Fol
             throw e;
         } catch (IOException | RuntimeException | Error e) {
             if (isMember()) {
-                throw e; // Ratis begins anew with another sender
+                throw e; // Ratis restarts with a new appender
             }
             LOG.warn(
                     "{} cannot be brought up to date now, and has not joined the "

@@ -7,7 +7,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 
-/** Offers {@link ByteStreams} on the port of Ratis, with its TLS. */
+/** Serves {@link ByteStreams} on Ratis' port, with the same TLS settings. */
 public final class HeartbeatService {
     private final ServerStreams streams;
     private volatile Optional<RaftServer> server = Optional.empty();
@@ -16,7 +16,7 @@ public final class HeartbeatService {
         this.streams = streams;
     }
 
-    /** The same parameters, for a server that offers this beside the services of Ratis. */
+    /** Registers this service in the parameters of a Ratis server, and returns them. */
     public Parameters addTo(Parameters parameters) {
         ServerServiceDefinition service =
                 ServerServiceDefinition.builder(ByteStreams.SERVICE)
@@ -31,7 +31,7 @@ public final class HeartbeatService {
         return parameters;
     }
 
-    /** Before that server starts. */
+    /** Sets the server that answers heartbeats. Must be called before that server starts. */
     public void setServer(RaftServer built) {
         server = Optional.of(built);
     }

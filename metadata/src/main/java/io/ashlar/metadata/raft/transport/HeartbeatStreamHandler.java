@@ -21,9 +21,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's end of {@link HeartbeatStream}s: hands each question to Ratis as a linearizable read,
- * and sends the answer back. Whatever goes wrong ends the stream; the client then asks the usual
- * way.
+ * The peer's end of the heartbeat streams. It submits each request to Ratis as a linearizable read,
+ * and sends the reply back. Any failure closes the stream, and the server then falls back to Ratis'
+ * client.
  */
 final class HeartbeatStreamHandler implements ServerCallHandler<ByteString, ByteString> {
     private final ClientId self = ClientId.randomId();
@@ -46,7 +46,7 @@ final class HeartbeatStreamHandler implements ServerCallHandler<ByteString, Byte
         return stream;
     }
 
-    /** Replies come from different threads, and gRPC takes one at a time. */
+    /** One stream. Replies come from different threads, and a gRPC call is not thread-safe. */
     private final class Stream extends ServerCall.Listener<ByteString> {
         private final ServerCall<ByteString, ByteString> call;
         private final Optional<Holder> process;
@@ -107,7 +107,7 @@ final class HeartbeatStreamHandler implements ServerCallHandler<ByteString, Byte
     private CompletableFuture<RaftClientReply> read(ByteString query) {
         RaftServer peer = server.get();
         try {
-            // The server would hand it to the division on yet another thread.
+            // Call the division directly: the server would switch threads once more.
             RaftClientAsynchronousProtocol reader =
                     peer.getDivision(Group.ID) instanceof RaftClientAsynchronousProtocol division
                             ? division

@@ -10,7 +10,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** Ratis' leader state with a listener for followers' replies, which a sender cannot override. */
+/** Wraps Ratis' leader state to observe followers' replies, for which an appender has no hook. */
 record ObservedLeader(LeaderState leader, BiConsumer<LogAppender, AppendEntriesReplyProto> listener)
         implements LeaderState {
 

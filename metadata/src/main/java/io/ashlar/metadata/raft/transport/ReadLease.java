@@ -15,9 +15,9 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer.Division;
 
 /**
- * Confirms for each read that this peer still leads: a majority has accepted a request of its term
- * that was sent at most {@link #LENGTH} before the read. {@link ElectionGuard} keeps such a
- * majority from electing another leader in that time. Thread-safe.
+ * Confirms for each read that this peer is still the leader: a majority has accepted a request of
+ * its term that was sent at most {@link #LENGTH} before the read. {@link ElectionGuard} keeps such
+ * a majority from electing another leader in that time. Thread-safe.
  *
  * <p>Ratis' own check is not enough. It skips the check for a commit index that was confirmed once,
  * lets a read share heartbeats that were sent before it, and counts rejections as answers.
@@ -27,7 +27,7 @@ public final class ReadLease {
     /** Nine tenths of the shortest election timeout. */
     public static final Duration LENGTH = Duration.ofMillis(450);
 
-    /** A client has given up on this peer by then. */
+    /** The client's request has timed out by then. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** Longer than any leadership transfer, including its request's timeout. */
@@ -35,10 +35,13 @@ public final class ReadLease {
 
     /** The leader's side of replication to one follower. */
     interface Follower {
-        /** Whether it accepted a request of this term that was sent at that time or later. */
+        /**
+         * Returns whether the follower accepted a request of this term sent at or after {@code
+         * nanos}.
+         */
         boolean acceptedSince(long term, long nanos);
 
-        /** Sends it a heartbeat now. */
+        /** Sends the follower a heartbeat now. */
         void triggerHeartbeat();
     }
 
@@ -48,12 +51,15 @@ public final class ReadLease {
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private volatile long suspendedUntil = System.nanoTime();
 
-    /** Replaces the sender that served this follower before. */
+    /** Registers a follower's appender, in place of any earlier one. */
     void register(RaftPeerId id, Follower follower) {
         followers.put(id, follower);
     }
 
-    /** A follower is told to stand for election at once: reads need heartbeats of their own. */
+    /**
+     * Suspends the lease for a leadership transfer, whose election does not wait for a timeout.
+     * Each read then needs heartbeats that were sent after it arrived.
+     */
     void suspend() {
         suspendedUntil = System.nanoTime() + SUSPENSION.toNanos();
     }
@@ -77,7 +83,7 @@ public final class ReadLease {
                 .whenCompleteAsync((_, _) -> waiters.remove(waiter), Thread::startVirtualThread);
     }
 
-    /** A follower has accepted a request. */
+    /** Rechecks the waiting reads after a follower has accepted a request. */
     void accepted() {
         for (Waiter waiter : waiters) {
             if (waiter.confirmed.getAsBoolean()) {

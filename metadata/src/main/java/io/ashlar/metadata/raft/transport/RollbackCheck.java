@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's end of {@link SeenLogMarks}. It refuses a server that has seen a committed entry
- * which this log lacks, and tells every other server the newest one. Thread-safe.
+ * Lets storage servers detect that the whole group was rolled back. Each request names the newest
+ * committed entry that the server has seen ({@code SeenLogMarks}). The leader refuses the request
+ * if its log lacks that entry, and otherwise adds its own newest entry to the reply. Thread-safe.
  */
 public final class RollbackCheck {
 
@@ -54,7 +55,7 @@ public final class RollbackCheck {
         this.tables = tables;
     }
 
-    /** Ratis takes these to where its transport is made. */
+    /** Adds this check to the parameters that Ratis passes to the transport factory. */
     public Parameters into(Parameters parameters) {
         parameters.put(KEY, this, RollbackCheck.class);
         return parameters;
@@ -64,7 +65,7 @@ public final class RollbackCheck {
         return Optional.ofNullable(parameters).map(all -> all.get(KEY, RollbackCheck.class));
     }
 
-    /** The server, for the transport that passes clients' requests to it. */
+    /** Wraps the server, to check incoming client requests. */
     public RaftServer around(RaftServer server) {
         return (RaftServer)
                 Proxy.newProxyInstance(
@@ -140,7 +141,10 @@ public final class RollbackCheck {
         return Message.valueOf(content.concat(ByteString.copyFrom(MarkCodec.toBytes(trailer))));
     }
 
-    /** A deposed leader lacks entries, too. Its error sends the client to another peer. */
+    /**
+     * Refuses only after confirming leadership. A deposed leader lacks entries too, and its error
+     * sends the client to another peer.
+     */
     private CompletableFuture<RaftClientReply> refuse(
             Division division, RaftClientRequest request, List<LogMark> seen) {
         long term = division.getInfo().getCurrentTerm();
@@ -173,7 +177,7 @@ public final class RollbackCheck {
                 .build();
     }
 
-    /** The mark of this cluster, if this peer leads and its history does not include it. */
+    /** Returns the mark of this cluster, if this peer leads and its history does not include it. */
     private Optional<LogMark> missing(Division division, List<LogMark> seen) throws IOException {
         Optional<ClusterId> own = clusterOfLeader(division);
         for (LogMark mark : seen) {
@@ -209,7 +213,7 @@ public final class RollbackCheck {
         return cluster;
     }
 
-    /** Configuration entries are no marks: an {@link AddressChange} rewrites them. */
+    /** Skips configuration entries, because an address change rewrites them. */
     private Optional<LogMark> newest(Division division) throws IOException {
         Optional<ClusterId> own = clusterOfLeader(division);
         RaftLog log = division.getRaftLog();

@@ -28,7 +28,7 @@ public final class RolledBackPeers {
 
     private static final Logger LOG = LoggerFactory.getLogger(RolledBackPeers.class);
 
-    /** For the votes of all other peers: less than the shortest election timeout. */
+    /** The wait for the votes of all other peers: less than the shortest election timeout. */
     private static final long UNANIMITY_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private record Round(long term, boolean preVote) {}
@@ -38,18 +38,18 @@ public final class RolledBackPeers {
     private final Set<RaftPeerId> found = ConcurrentHashMap.newKeySet();
     private final Map<RaftPeerId, Round> granted = new HashMap<>();
 
-    /** Has found none yet; {@code self} is this peer's name, for the log. */
+    /** Creates an instance; {@code self} is this peer's name, for log lines. */
     public RolledBackPeers(String self, KnownCommits commits) {
         this.self = self;
         this.commits = commits;
     }
 
-    /** The peers that were rolled back at their last election. */
+    /** Returns the peers that were found to be rolled back in their last election. */
     public Set<RaftPeerId> found() {
         return Set.copyOf(found);
     }
 
-    /** Whether the sender of this request must get no vote. */
+    /** Returns whether the candidate was rolled back, and so must get no vote. */
     boolean isCandidate(Division division, RequestVoteRequestProto request) {
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         commits.update(division);
@@ -61,8 +61,8 @@ public final class RolledBackPeers {
     }
 
     /**
-     * Asks a peer for its vote. That of a rolled-back peer counts only if all peers vote for this
-     * one: then no log holds more than its own.
+     * Asks a peer for its vote. A rolled-back peer's vote counts only if all peers vote for this
+     * candidate, because then no log holds more than the candidate's.
      */
     RequestVoteReplyProto requestVote(
             Division division, RaftServerProtocol transport, RequestVoteRequestProto request)
@@ -70,7 +70,7 @@ public final class RolledBackPeers {
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         Round round = new Round(request.getCandidateTerm(), request.getPreVote());
         commits.update(division);
-        long known = commits.of(voter); // before the reply, which must not be older
+        long known = commits.of(voter); // read first, so that the reply is at least as recent
         synchronized (this) {
             granted.remove(voter);
         }
@@ -135,9 +135,7 @@ public final class RolledBackPeers {
         return true;
     }
 
-    /**
-     * Says in this peer's own log if the first request of a leader shows that it was rolled back.
-     */
+    /** Logs a warning if a leader's first request shows that this peer was rolled back. */
     void checkSelf(Division division, AppendEntriesRequestProto first) {
         long last =
                 Math.max(

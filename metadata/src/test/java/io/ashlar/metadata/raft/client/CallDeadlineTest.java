@@ -30,7 +30,7 @@ class CallDeadlineTest {
     private long now = 5;
     private final CallDeadline limit = new CallDeadline(Duration.ofSeconds(10), () -> now);
 
-    /** What another attempt fails with, so long after the last. */
+    /** Fails another attempt after the given time, and returns the policy's decision. */
     private RetryPolicy.Action failsAfter(long millis) {
         now += TimeUnit.MILLISECONDS.toNanos(millis);
         return fails(1, new IOException("Connection refused"));
@@ -67,7 +67,7 @@ class CallDeadlineTest {
         assertEquals(30, pauseAfter(900));
     }
 
-    /** Through Ratis' client: only that shows what it tells its policy. */
+    /** Uses Ratis' real client, to see which events it passes to its policy. */
     @Test
     void followsTheFirstRedirectAtOnce() throws IOException {
         assertEquals(List.of(0L, 30L), pausesOfACallThatIsRedirected(2));

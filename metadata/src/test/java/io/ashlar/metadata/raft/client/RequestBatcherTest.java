@@ -47,7 +47,7 @@ class RequestBatcherTest {
         return new Reply.Answered(new Answer.Rejected(ErrorCode.INVALID, command.toString()));
     }
 
-    /** Each waits before the next one comes. */
+    /** Each caller is queued before the next one starts. */
     private List<CompletableFuture<Optional<Reply>>> callers(int count) {
         List<CompletableFuture<Optional<Reply>>> all = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -35,10 +35,10 @@ class PeerFeatureLevelsTest {
         assertEquals(1, pollAt(1));
         answer = OptionalInt.of(Event.LEVEL);
         assertEquals(Event.LEVEL, pollAt(3));
-        // One that is away is what it was.
+        // An unreachable peer keeps its last level.
         answer = OptionalInt.empty();
         assertEquals(Event.LEVEL, pollAt(20));
-        // One that was taken back to an older version says so.
+        // A downgraded peer reports a lower level.
         answer = OptionalInt.of(1);
         assertEquals(1, pollAt(40));
         assertEquals(4, asked.size());
@@ -53,7 +53,7 @@ class PeerFeatureLevelsTest {
         assertEquals(1, asked.size());
     }
 
-    /** Whoever leads again has not heard what was said meanwhile. */
+    /** A peer may have been downgraded while another peer was the leader. */
     @Test
     void asksAllAgainWhenALeadershipBegins() {
         answer = OptionalInt.of(Event.LEVEL);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** When a connection to another peer is made anew. */
+/** Tests when the connection to another peer is reopened. */
 class PeerReconnectTest {
 
     private static final HostPort FIRST = new HostPort("127.0.0.1", 1);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** When a server's process counts as ended before its session is over. */
+/** Tests when a server's process counts as exited before its session times out. */
 class ProcessProbeTest {
 
     private final List<ServerRow> ended = new ArrayList<>();

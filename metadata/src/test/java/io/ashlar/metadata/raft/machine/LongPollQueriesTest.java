@@ -41,7 +41,7 @@ class LongPollQueriesTest {
         assertEquals(tables.get(), answers.await(query).orTimeout(10, TimeUnit.SECONDS).join());
     }
 
-    /** A group may wait for long, and its coordinators ask again and again. */
+    /** A snapshot group may wait for a long time, during which its coordinators poll repeatedly. */
     @Test
     void equalQueriesShareOneAnswer() {
         LongPollQueries answers = new LongPollQueries(_ -> at(SnapshotGroup.Stage.PLANNED));
@@ -52,6 +52,6 @@ class LongPollQueriesTest {
         assertSame(answer, answers.await(query));
         Answer asTheyStand = answer.orTimeout(10, TimeUnit.SECONDS).join();
         assertEquals(at(SnapshotGroup.Stage.PLANNED), asTheyStand);
-        TestGroup.await(() -> !answers.await(query).isDone()); // the next who ask wait anew
+        TestGroup.await(() -> !answers.await(query).isDone()); // later callers start a new poll
     }
 }

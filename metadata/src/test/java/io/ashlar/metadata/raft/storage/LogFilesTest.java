@@ -24,10 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What a log may have become by an ordinary crash, which opens, and by a disk that lost what was
- * confirmed, which is refused.
- */
+/** A log opens after any ordinary crash, and is refused if the disk lost acknowledged entries. */
 class LogFilesTest {
 
     private static final int ENTRIES = 20;
@@ -56,7 +53,7 @@ class LogFilesTest {
         }
     }
 
-    /** Some entries of 300 bytes, as Ratis writes them. */
+    /** Writes entries of 300 bytes in Ratis' format. */
     private byte[] log(long first, int count) throws IOException {
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         byte[] header = new byte[SegmentedRaftLogFormat.getHeaderLength()];
@@ -92,7 +89,7 @@ class LogFilesTest {
         return files().end().orElseThrow().getIndex();
     }
 
-    /** Of the last writes a disk has written any sectors, in any order, and no others. */
+    /** A disk may persist any subset of the sectors of unsynced writes. */
     @Test
     void endsBeforeTheFirstSectorThatAPowerCutLeftOut() throws IOException {
         byte[] log = log(0, ENTRIES);
@@ -107,7 +104,7 @@ class LogFilesTest {
         }
     }
 
-    /** Of what a sync has written, a power cut takes nothing: the disk has lost it. */
+    /** A power cut cannot lose synced data, so this damage is the disk's fault. */
     @Test
     void isRefusedIfMoreFollowsAMissingSectorThanOneSyncWrites() throws IOException {
         int entries = 2 * LogFile.MAX_UNSYNCED_ENTRIES;
@@ -141,7 +138,10 @@ class LogFilesTest {
         }
     }
 
-    /** Nothing shows that it was cut short: it was whole once, and may have been confirmed. */
+    /**
+     * There is no sign of a torn write: the entry was once complete, and may have been
+     * acknowledged.
+     */
     @Test
     void isRefusedIfTheLastEntryIsCorrupt() throws IOException {
         byte[] log = Arrays.copyOf(log(0, ENTRIES), 1 << 16);
@@ -169,7 +169,7 @@ class LogFilesTest {
         refused(false, "log_0-19");
     }
 
-    /** Ratis drops what another leader has overruled: it cuts the last file, then renames it. */
+    /** To drop conflicting entries, Ratis truncates the last file and then renames it. */
     @Test
     void opensWhereAFileWasCutAndNotYetRenamed() throws IOException {
         Files.write(file("log_0-19"), log(0, ENTRIES));

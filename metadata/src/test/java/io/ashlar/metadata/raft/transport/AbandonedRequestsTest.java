@@ -47,7 +47,10 @@ class AbandonedRequestsTest {
         }
     }
 
-    /** How many of two requests reach Ratis: one before the call is cancelled, one after. */
+    /**
+     * Sends one request before the call is cancelled and one after, and counts those that reach
+     * Ratis.
+     */
     private static <Q, A> int delivered(MethodDescriptor<Q, A> method, Q request) {
         List<Q> delivered = new ArrayList<>();
         ServerCall.Listener<Q> ratis =
