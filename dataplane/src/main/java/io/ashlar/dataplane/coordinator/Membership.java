@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes an extent's in-sync set, one proposal at a time. It removes members that are failed,
- * unreachable, slow or retiring, and adds mirrors that have caught up (protocol.md, "Who is in
- * sync", H1, H20).
+ * unreachable, slow or retiring, and adds mirrors that have caught up (protocol.md, "The in-sync
+ * set", H1, H20).
  */
 final class Membership {
 

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * An entry in a mirror's journal. After a crash, the journal holds a prefix of what was appended.
  * The mirror's content, {@code last} and {@code stale} are the result of replaying it (protocol.md,
- * "What is durable").
+ * "Durability").
  */
 public sealed interface JournalRecord {
 

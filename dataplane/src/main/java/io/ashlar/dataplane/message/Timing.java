@@ -3,9 +3,9 @@ package io.ashlar.dataplane.message;
 import java.time.Duration;
 
 /**
- * The protocol's timeouts, in nanoseconds of a monotonic clock (protocol.md, "Times"). Durability
- * depends on none of them. The freshness of reads depends on {@code term} and on the assumed clock
- * drift.
+ * The protocol's timeouts, in nanoseconds of a monotonic clock (protocol.md, "Timeouts").
+ * Durability depends on none of them. The freshness of reads depends on {@code term} and on the
+ * assumed clock drift.
  *
  * @param term T, the duration of a read lease
  * @param stallLimit how long an {@code Ask} may stay unanswered before reads avoid the mirror;

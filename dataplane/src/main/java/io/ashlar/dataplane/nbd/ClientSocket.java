@@ -13,7 +13,7 @@ import java.time.Duration;
  * Queries the kernel for the TCP state of a client's connection. Runs on the connection's loop.
  *
  * <p>A client that gets no replies eventually resends its writes to another server. The copies that
- * it sent here must not be executed after that (nbd.md, "Clients that went elsewhere").
+ * it sent here must not be executed after that (nbd.md, "Client failover").
  */
 final class ClientSocket {
 

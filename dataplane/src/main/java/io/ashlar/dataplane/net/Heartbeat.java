@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The heartbeat timer of one link. It distinguishes a frozen or unreachable server from an idle one
- * (wire.md, "Links that fall silent"). TCP cannot do that: the kernel acknowledges data for a
- * frozen process, and a dead machine sends no reset. Runs on the link's loop.
+ * (wire.md, "Link heartbeats"). TCP cannot do that: the kernel acknowledges data for a frozen
+ * process, and a dead machine sends no reset. Runs on the link's loop.
  */
 final class Heartbeat {
 

@@ -5,7 +5,7 @@ import io.ashlar.metadata.model.Publications.Publication;
 import java.util.List;
 
 /**
- * The clients that may use a volume during one epoch (protocol.md, "Who may use a volume").
+ * The clients that may use a volume during one epoch (protocol.md, "Access control").
  *
  * @param changes how often the publication list had changed when the epoch began
  * @param numbers the valid publication numbers; if empty, clients that name no publication are
