@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * For metrics whose released names violate Prometheus' conventions, adds copies with conventional
- * names. The JMX exporter's rules can neither create a histogram nor give an attribute two names.
+ * Exports a second, conventionally named copy of each metric whose name in earlier releases
+ * violates Prometheus' naming conventions. This needs code, because the JMX exporter's rules can
+ * neither create a histogram nor give an attribute two names.
  *
  * <p>A copy needs a different base name, because OpenMetrics treats {@code x} and {@code x_total}
  * as one family.
@@ -40,7 +41,7 @@ final class ConventionalNames {
 
     private ConventionalNames() {}
 
-    /** The released metrics, unchanged, and their copies. */
+    /** Returns the given metrics unchanged, together with their conventionally named copies. */
     static MetricSnapshots addTo(MetricSnapshots released) {
         Map<String, MetricSnapshot> families = new LinkedHashMap<>();
         released.forEach(metric -> families.put(family(metric), metric));
@@ -130,7 +131,10 @@ final class ConventionalNames {
         return counter.build();
     }
 
-    /** The suffix {@code _count} is reserved for histograms. */
+    /**
+     * Returns a copy of a metric with a snake_case name, if that name differs. It drops the suffix
+     * {@code _count}, which is reserved for histograms.
+     */
     private static Optional<MetricSnapshot> snakeCase(UnknownSnapshot original) {
         String released = family(original);
         String name =

@@ -18,7 +18,7 @@ public final class Answers {
 
     private Answers() {}
 
-    /** Returns the answer as the expected type, or throws the rejection that it is. */
+    /** Returns the answer as the expected type, or throws if the answer is a rejection. */
     public static <A extends Answer> A expect(Answer answer, Class<A> expected) {
         if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
             throw new StorageException(code, message);

@@ -69,7 +69,10 @@ public final class BackupChecks {
                 .toList();
     }
 
-    /** Verifies a volume's backups. If any is damaged, runs the repair and verifies those again. */
+    /**
+     * Verifies a volume's backups. If any is damaged, it runs the repair and then verifies the
+     * damaged backups again.
+     */
     public BackupRepairReport repair(String volume, Supplier<Backup> repair) {
         Set<String> damaged = names(verify(Optional.of(volume)), false);
         if (damaged.isEmpty()) {

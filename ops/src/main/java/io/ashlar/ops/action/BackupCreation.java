@@ -112,8 +112,8 @@ public final class BackupCreation {
     }
 
     /**
-     * Records the backup in the metadata. The backup is valid without the record, which older
-     * metadata groups do not support.
+     * Records the backup in the mapping tables. The backup is valid even if this fails, as it does
+     * with metadata groups of older versions.
      */
     private void recordSuccess(SnapshotRow snapshot, String name) {
         try {

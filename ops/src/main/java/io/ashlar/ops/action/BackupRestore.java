@@ -159,7 +159,10 @@ public final class BackupRestore {
         }
     }
 
-    /** Forces the deletion, because only this restore can have the new volume attached. */
+    /**
+     * Deletes the new volume after a failed restore. Forcing the deletion is safe, because only
+     * this restore can have the volume attached.
+     */
     private void delete(String name) {
         cluster.submit(new Command.DeleteVolume(name, true), Answer.Done.class);
     }

@@ -15,7 +15,10 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class ClientReconnect {
 
-    /** Servers receive the request with their next heartbeat. */
+    /**
+     * How long to wait for the servers' confirmations. Each server receives the request with its
+     * next heartbeat.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);

@@ -12,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 final class CoordinatorRefresh {
 
     /**
-     * A coordinator polls its volumes' rows about once a second, and applies a change in
-     * milliseconds.
+     * How long to wait for the coordinator. It normally polls its volumes' metadata about once a
+     * second, and applies a change in milliseconds.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

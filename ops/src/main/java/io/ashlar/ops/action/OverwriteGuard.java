@@ -28,7 +28,10 @@ public final class OverwriteGuard {
     private static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
-    /** Longer than a lease lasts after its last client has left, or its server has died. */
+    /**
+     * How long to wait for the volume's lease to end. It exceeds the time that a lease lasts after
+     * the last client has left or the lease holder has died.
+     */
     private static final Duration LEASE_END = Duration.ofSeconds(15);
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -47,7 +50,7 @@ public final class OverwriteGuard {
     /**
      * Applies the safeguards that the policy selects.
      *
-     * @param command becomes part of the snapshot's name
+     * @param command the name of the calling command, which becomes part of the snapshot's name
      * @param checkSource validates the new content; it is not called if the volume has no data to
      *     lose
      * @return the snapshot, if one was taken
@@ -83,10 +86,11 @@ public final class OverwriteGuard {
     }
 
     /**
-     * Waits until no server holds the volume's lease. A server also holds it to resync a mirror, so
-     * the wait lasts as long as such a copy runs without client I/O.
+     * Waits until no server holds the volume's lease, which shows that no client is attached. A
+     * server also holds the lease while it resyncs a mirror, so the timeout is extended as long as
+     * a resync runs without client I/O.
      *
-     * @throws StorageException {@code IN_USE} if the lease stays
+     * @throws StorageException {@code IN_USE} if the lease is still held after the timeout
      */
     void awaitUnused() {
         long deadline = System.nanoTime() + LEASE_END.toNanos();

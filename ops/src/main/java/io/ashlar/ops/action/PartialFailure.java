@@ -3,7 +3,10 @@ package io.ashlar.ops.action;
 import io.ashlar.common.error.ErrorCode;
 import io.ashlar.common.error.StorageException;
 
-/** Builds the error for an operation that failed halfway: the cause, and the state that it left. */
+/**
+ * Builds the error for an operation that failed halfway. The message gives the cause and describes
+ * the state that the operation left behind.
+ */
 final class PartialFailure {
 
     private PartialFailure() {}
@@ -11,8 +14,9 @@ final class PartialFailure {
     /**
      * Combines a failure with a description of its consequences.
      *
-     * @param failure of any type, because the user needs to know the consequences in every case
-     * @param leftover describes the remaining state and the remedy
+     * @param failure the cause; any type is accepted, because the user always needs to know the
+     *     consequences
+     * @param leftover a description of the remaining state and the remedy
      */
     static StorageException failure(Throwable failure, String leftover) {
         ErrorCode code = failure instanceof StorageException known ? known.code() : ErrorCode.IO;

@@ -6,7 +6,7 @@ public interface Progress {
     /**
      * Reports how much has been copied.
      *
-     * @param fraction from 0 to 1
+     * @param fraction the completed fraction, from 0 to 1
      * @param bytes the size of the whole copy
      */
     void show(double fraction, long bytes);

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /** Sets, lists, removes and runs backup schedules. */
 public final class ScheduledBackups {
-    /** With backoff, these attempts take about 10 s. */
+    /** The number of attempts to submit a command. With backoff, they take about 10 s in total. */
     private static final int ATTEMPTS = 16;
 
     private final MetadataClient metadata;
@@ -35,7 +35,7 @@ public final class ScheduledBackups {
     public ScheduledBackupsReport set(
             List<String> volumes, Recurrence recurrence, BackupTask task) {
         Command command = new Command.SetJob(volumes, recurrence, task, System.currentTimeMillis());
-        // A new leader refuses until all servers have reported to it.
+        // A new leader rejects the command until all servers have reported to it.
         Answer answer = metadata.submit(command);
         Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
         for (int attempt = 1;
@@ -62,9 +62,9 @@ public final class ScheduledBackups {
     }
 
     /**
-     * Requests a run of each schedule that has all these volumes.
+     * Requests a run of each schedule that includes all these volumes.
      *
-     * @param wait until the runs have ended; then an error in any of them is thrown
+     * @param wait whether to wait until the runs have ended, and to throw if any of them failed
      */
     public ScheduledBackupsReport run(List<String> volumes, Optional<String> store, boolean wait) {
         List<JobRow> jobs = find(volumes, store, false);
@@ -122,7 +122,10 @@ public final class ScheduledBackups {
         }
     }
 
-    /** With {@code exactly}, a schedule that has further volumes does not match. */
+    /**
+     * Finds the schedules that include all these volumes. If {@code exactly} is set, a schedule
+     * that also has other volumes does not match.
+     */
     private List<JobRow> find(List<String> volumes, Optional<String> store, boolean exactly) {
         List<VolumeId> ids =
                 volumes.stream()

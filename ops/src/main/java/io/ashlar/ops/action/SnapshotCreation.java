@@ -28,8 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Takes snapshots of one or more volumes, all or none. It plans them in the metadata group and
- * polls until the coordinators have taken them. On failure or timeout it deletes them again.
+ * Takes snapshots of one or more volumes, all or none. It records the request in the metadata
+ * group, and polls until the volumes' coordinators have taken the snapshots. On failure or timeout
+ * it deletes the snapshots again.
  */
 public final class SnapshotCreation {
 
@@ -119,7 +120,10 @@ public final class SnapshotCreation {
         }
     }
 
-    /** Explains why a planned snapshot has disappeared. The failure of any one cancels them all. */
+    /**
+     * Explains why a requested snapshot has disappeared. If one snapshot of a group fails, all of
+     * them are cancelled.
+     */
     private StorageException gone(List<SnapshotName> names, SnapshotName name) {
         if (metadata.ask(new Query.ReadNews(-RECENT_EVENTS, RECENT_EVENTS))
                 instanceof Answer.News events) {
@@ -147,7 +151,10 @@ public final class SnapshotCreation {
                 .orElseGet(() -> likelyCause(view));
     }
 
-    /** Returns the snapshot of a group that has made the least progress. */
+    /**
+     * Returns the snapshot that has made the least progress among those that were requested
+     * together.
+     */
     private Optional<SnapshotRow> slowest(SnapshotId group) {
         Query query = new Query.AwaitSnapshots(group, SnapshotGroup.Stage.PLANNED);
         return metadata.ask(query) instanceof Answer.Snapshots found
@@ -180,7 +187,10 @@ public final class SnapshotCreation {
         }
     }
 
-    /** Checks the id first, so as not to delete a newer snapshot with the same name. */
+    /**
+     * Deletes one requested snapshot. It checks the id first, so as not to delete a newer snapshot
+     * with the same name.
+     */
     private void rollBack(SnapshotName name, SnapshotRow planned) {
         if (metadata.ask(new Query.ReadVolume(planned.volume())) instanceof Answer.Volume shown
                 && shown.view().namedSnapshots().stream()

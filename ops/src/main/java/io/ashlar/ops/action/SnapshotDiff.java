@@ -23,8 +23,10 @@ public final class SnapshotDiff {
     /**
      * Compares two snapshots.
      *
-     * @param from {@code VOLUME@NAME}, or a mark from {@code ashlar snapshot mark}
-     * @param to {@code VOLUME@NAME}; {@code VOLUME} or empty selects the newest snapshot
+     * @param from the earlier snapshot, as {@code VOLUME@NAME} or as a mark from {@code ashlar
+     *     snapshot mark}
+     * @param to the later snapshot, as {@code VOLUME@NAME}; {@code VOLUME} alone or an empty value
+     *     selects the newest snapshot
      */
     public SnapshotDiffReport run(String from, Optional<String> to) {
         Optional<SnapshotName> earlier = SnapshotName.of(from);

@@ -17,8 +17,8 @@ public final class StoreLocation {
     /**
      * Returns the canonical form of a location, which does not depend on the working directory.
      *
-     * @throws StorageException {@code INVALID} if no runner could open it, or it may contain a
-     *     secret
+     * @throws StorageException {@code INVALID} if no runner could open the location, or if the
+     *     location may contain a secret
      */
     public static String of(String location) {
         if (location.isBlank()) {

@@ -72,7 +72,8 @@ public final class TableFiles {
     }
 
     /**
-     * Rebuilds the tables from device descriptions, and writes them if no question remains open.
+     * Rebuilds the tables from device descriptions, and writes them if the operator has made all
+     * required decisions.
      */
     public static RebuildReport rebuild(
             List<Path> descriptions, Rebuild.Answers answers, Optional<Path> out) {

@@ -31,10 +31,11 @@ public final class VolumeCreation {
     }
 
     /**
-     * Creates a volume that reads as zeros. A metadata group that predates encryption ignores the
-     * key; the unencrypted volume that it creates is deleted again.
+     * Creates a volume that reads as zeros. A metadata group whose version predates encryption
+     * ignores the volume key and creates an unencrypted volume; this method then deletes that
+     * volume again.
      *
-     * @param extentBytes 0 for the default
+     * @param extentBytes the extent size; 0 for the default
      * @throws StorageException {@code WRONG_VERSION} if the group ignored the key
      */
     public VolumeView create(String name, long sizeBytes, long extentBytes, VolumePolicy policy) {
@@ -53,7 +54,7 @@ public final class VolumeCreation {
     /**
      * Creates a writable clone of a snapshot.
      *
-     * @param sizeBytes 0 for the snapshot's size
+     * @param sizeBytes the clone's size; 0 for the snapshot's size
      */
     public VolumeView createClone(
             SnapshotName parent, String name, long sizeBytes, VolumePolicy policy) {

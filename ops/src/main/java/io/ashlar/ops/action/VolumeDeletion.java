@@ -8,12 +8,16 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Deletes a volume. A server keeps the lease briefly after the last client detaches, in case the
- * client returns. The deletion is retried meanwhile, so a script can detach and delete at once.
+ * Deletes a volume, retrying for a few seconds while it is in use. The retries let a script delete
+ * a volume right after detaching it: a server keeps the volume's lease briefly after the last
+ * client detaches, in case the client returns.
  */
 public final class VolumeDeletion {
 
-    /** These attempts take about 3 s. A lease without clients ends after 1 s. */
+    /**
+     * The number of attempts, which take about 3 s in total. A lease ends 1 s after its last client
+     * has left.
+     */
     private static final int ATTEMPTS = 30;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);

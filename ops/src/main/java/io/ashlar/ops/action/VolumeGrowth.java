@@ -19,8 +19,8 @@ public final class VolumeGrowth {
     }
 
     /**
-     * With {@code reconnect}, it then closes the clients' connections so that they see the new
-     * size.
+     * Grows the volume. If {@code reconnect} is set, it then closes the clients' connections, so
+     * that they see the new size when they reconnect.
      */
     public VolumeReport run(long sizeBytes, boolean reconnect) {
         VolumeId id = Answers.volume(metadata.ask(new Query.ShowVolume(volume))).volume().id();

@@ -15,10 +15,16 @@ import java.util.concurrent.locks.LockSupport;
 /** Moves a volume's lease to another server, and polls until that server holds it. */
 public final class VolumeHandover {
 
-    /** The lease holder receives the request with its next heartbeat, and acts in milliseconds. */
+    /**
+     * How long to wait for the handover. The lease holder normally receives the request with its
+     * next heartbeat, and acts in milliseconds.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The request is repeated because it does not survive a change of the metadata leader. */
+    /**
+     * How often the request is resent. A new metadata leader does not know the old leader's
+     * requests.
+     */
     private static final Duration RESEND_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

@@ -25,8 +25,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Promotes a stale mirror into the in-sync set at an operator's request (protocol property P6), or
- * previews what that would lose.
+ * Promotes a stale mirror into the in-sync set at an operator's request, or previews which writes
+ * that would lose. This is the only way in which a stale mirror may serve data (property P6 in
+ * protocol.md).
  */
 public final class VolumeOverride {
 

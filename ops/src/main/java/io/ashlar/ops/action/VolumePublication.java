@@ -17,7 +17,10 @@ import java.util.function.UnaryOperator;
 /** Grants and revokes a Kubernetes node's access to a volume. */
 public final class VolumePublication {
 
-    /** A live coordinator reads its volumes' rows every second. */
+    /**
+     * How long to wait for the coordinator. A live coordinator reads its volumes' metadata every
+     * second.
+     */
     private static final Duration COORDINATOR_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -39,10 +42,10 @@ public final class VolumePublication {
     }
 
     /**
-     * Ends the node's current publication, if any. The command names its number, so that a delayed
-     * request cannot end a later publication to the same node.
+     * Ends the node's current publication, if any. The command includes the publication's number,
+     * so that a delayed request cannot end a later publication to the same node.
      *
-     * @param node empty for all nodes
+     * @param node the node's id; empty for all nodes
      */
     public void unpublish(String node) {
         long number =

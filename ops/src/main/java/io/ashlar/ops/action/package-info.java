@@ -1,11 +1,12 @@
 /**
- * The use cases: creating, cloning, growing, publishing and deleting volumes, and taking,
- * comparing, reverting, backing up and restoring snapshots. The command line and the CSI driver
- * both call them.
+ * The multi-step operations that the command line and the CSI driver share: creating, cloning,
+ * growing, publishing and deleting volumes, and taking, comparing, reverting, backing up and
+ * restoring snapshots.
  *
- * <p>An action runs on its caller's thread and blocks until the change has taken effect. It returns
- * a value or throws a {@code StorageException}, and passes progress and warnings to callbacks.
- * Nothing here parses arguments, prints, prompts or chooses an output format.
+ * <p>Each operation, called an action, runs on its caller's thread and blocks until the change has
+ * taken effect. It returns a value or throws a {@code StorageException}, and passes progress and
+ * warnings to callbacks. Nothing here parses arguments, prints, prompts or chooses an output
+ * format.
  */
 @Internal
 @NullMarked

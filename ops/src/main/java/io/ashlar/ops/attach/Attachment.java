@@ -32,17 +32,21 @@ public final class Attachment implements AutoCloseable {
      * The parameters of an attachment.
      *
      * @param volume the export name
-     * @param device the device to attach it to
+     * @param device the device to attach the volume to
      * @param links the number of connections, 1 to 16
      * @param requestLimit the timeout after which the driver resends a request on another
-     *     connection; whole seconds, at least 5
-     * @param deadLimit how long requests wait while no server is reachable before they fail; whole
+     *     connection, in whole seconds; at least 5 s
+     * @param deadLimit the timeout after which requests fail if no server is reachable, in whole
      *     seconds
      */
     public record Wish(
             String volume, NbdDevice device, int links, Duration requestLimit, Duration deadLimit) {
 
-        /** A server drops an unreachable client within 4.5 s (see NbdLimits). */
+        /**
+         * The shortest allowed request timeout. A server drops an unreachable client within 4.5 s
+         * (see NbdLimits); until then it may still execute a request, so the driver must not resend
+         * it earlier.
+         */
         private static final Duration MIN_REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
         /** Checks the bounds. */

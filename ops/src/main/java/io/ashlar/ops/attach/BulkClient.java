@@ -117,9 +117,13 @@ public final class BulkClient implements AutoCloseable {
     }
 
     /**
-     * Sends every write with FUA, so that no flush is needed. Call it before the first write. Use
-     * it for a volume with an unreported loss of unflushed writes: a flush would fail because of
-     * writes that other clients lost, and would count as having reported the loss to them (P5).
+     * Makes the client send every write with FUA, so that no flush is needed. Call it before the
+     * first write.
+     *
+     * <p>Use it if the volume has lost unflushed writes and its clients have not been told yet.
+     * Such a loss is reported by failing the next flush (property P5 in protocol.md). A flush from
+     * this client would therefore fail, and the clients whose writes were lost would never get the
+     * error.
      */
     public void writeThrough() {
         writeThrough = true;
@@ -141,8 +145,8 @@ public final class BulkClient implements AutoCloseable {
     }
 
     /**
-     * Makes all completed writes durable. A flush is never resent, because the lost reply may have
-     * reported lost writes (P5).
+     * Makes all completed writes durable. A flush is never resent after a connection failure: its
+     * reply may have reported lost writes, and a second flush would succeed and hide that (P5).
      */
     public void flush() {
         if (!writeThrough) {

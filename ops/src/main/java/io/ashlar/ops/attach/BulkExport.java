@@ -10,8 +10,8 @@ import java.util.Optional;
  * The volume or snapshot that a {@link BulkClient} connects to.
  *
  * @param servers the servers that may serve it, in order of preference
- * @param confirm runs after each connect; throws if the name now refers to another volume or
- *     snapshot
+ * @param confirm a check that runs after each connect, and throws if the name now refers to another
+ *     volume or snapshot
  * @param patience the timeout after which a server that sends no replies counts as failed
  */
 public record BulkExport(
@@ -22,8 +22,8 @@ public record BulkExport(
         Duration patience) {
 
     /**
-     * The default timeout. It is longer than a server holds a client's requests while it cannot
-     * reach the volume.
+     * The default timeout. It exceeds the time for which a server delays a client's requests while
+     * the volume is unreachable.
      */
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 }

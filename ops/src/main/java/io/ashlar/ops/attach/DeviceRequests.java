@@ -5,9 +5,10 @@ import java.util.List;
 /**
  * Builds the netlink attributes of requests to the kernel's NBD driver (linux/nbd-netlink.h).
  *
- * <p>A replacement connection is sent without a size. The driver applies the size first, and if it
- * has changed, Linux 6.9 and later waits for all requests in flight. That would deadlock, because
- * some of them wait for the connection in the same message.
+ * <p>The request that replaces a connection does not include the device size, because that could
+ * deadlock. The driver applies the size first, and if the size has changed, Linux 6.9 and later
+ * waits for all I/O in flight. Some of that I/O is waiting for the replacement connection, which
+ * the driver would add only afterwards.
  */
 final class DeviceRequests {
 
@@ -22,7 +23,10 @@ final class DeviceRequests {
     private static final int SOCK_ITEM = 1;
     private static final int SOCK_FD = 1;
 
-    /** The same as qemu's disks, so that a partition table is valid with both clients. */
+    /**
+     * The sector size. It matches that of qemu's disks, so that a partition table is valid with
+     * both the kernel's driver and qemu.
+     */
     private static final long SECTOR_BYTES = 512;
 
     private DeviceRequests() {}

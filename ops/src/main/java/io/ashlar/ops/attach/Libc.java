@@ -17,8 +17,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 
 /**
- * The C library calls for netlink and for sockets whose descriptors are passed to the kernel. Linux
- * only. As in the kernel, a negative result is an error number. Calls are retried on EINTR.
+ * Wraps the C library calls for netlink, and for sockets whose descriptors are passed to the
+ * kernel. Linux only. A failed call returns the negated errno, as in the kernel. Calls are retried
+ * on EINTR.
  */
 final class Libc {
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * A device of the kernel's NBD driver.
  *
- * @param index N of {@code /dev/nbdN}
+ * @param index the number N in {@code /dev/nbdN}
  */
 public record NbdDevice(int index) {
 

@@ -108,7 +108,8 @@ final class NbdDriver implements AutoCloseable {
     }
 
     /**
-     * Whether a device is attached. Unlike {@code attached}, false for an open, detached device.
+     * Whether a device is attached. Unlike {@code attached}, it returns false for a device that was
+     * detached but is still open.
      */
     boolean isConfigured(NbdDevice device, String identity) {
         return reconfigure(DeviceRequests.probe(device, identity), "query " + device)
@@ -153,7 +154,8 @@ final class NbdDriver implements AutoCloseable {
     /**
      * Waits for dead-link notifications for a device, up to a timeout.
      *
-     * @return the number of failed connections; at least the maximum if notifications were lost
+     * @return the number of failed connections; if notifications were lost, at least {@code
+     *     MAX_LINKS}
      */
     int awaitDeadLinks(NbdDevice device, Duration limit) {
         int dead = 0;

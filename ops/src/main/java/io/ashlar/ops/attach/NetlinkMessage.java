@@ -28,7 +28,7 @@ sealed interface NetlinkMessage {
      */
     record Ack(int sequence, int error) implements NetlinkMessage {}
 
-    /** Stands for notifications that were dropped because the receive buffer was full. */
+    /** A placeholder for notifications that were dropped because the receive buffer was full. */
     record Lost() implements NetlinkMessage {}
 
     /**

@@ -11,13 +11,14 @@ import java.util.List;
  * Decides when to replace a device's failed connections, and which server to try. It does no I/O
  * and is deterministic except for jitter. Times are nanoseconds of one monotonic clock.
  *
- * <p>The server whose connections failed is tried last: if its process has exited, any other server
- * can serve the volume at once. After each unsuccessful round over all servers there is a pause,
- * which is short while a failover may be in progress and then backs off.
+ * <p>The server whose connections failed is tried last, because if its process has exited, any
+ * other server can serve the volume at once. After each unsuccessful round over all servers there
+ * is a pause. The first pauses are short, because a failover may be in progress; later ones grow
+ * with backoff.
  *
- * <p>The volume may have grown when connections are replaced. The device is resized only when all
- * connections are alive and the driver has had time to resend the requests of the dead ones,
- * because a resize waits for all requests in flight and blocks new ones.
+ * <p>A new connection may show that the volume has grown. A resize waits for all requests in flight
+ * and blocks new ones. The device is therefore resized only when all connections are alive and the
+ * driver has had time to resend the requests of the dead ones.
  */
 final class ReconnectPolicy {
 
@@ -39,7 +40,10 @@ final class ReconnectPolicy {
     /** The pause after an unsuccessful round. */
     static final Duration ROUND_PAUSE = Duration.ofMillis(250);
 
-    /** Rounds with the short pause before backoff starts. They outlast a failover. */
+    /**
+     * The number of rounds with the short pause before backoff starts. Together they take longer
+     * than a failover.
+     */
     static final int QUICK_ROUNDS = 20;
 
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
@@ -50,7 +54,10 @@ final class ReconnectPolicy {
      */
     static final Duration RECHECK_DELAY = Duration.ofSeconds(1);
 
-    /** The driver checks for timed-out requests once per second. */
+    /**
+     * A margin added to the request timeout, because the driver checks for timed-out requests only
+     * once per second.
+     */
     private static final Duration SLACK = Duration.ofSeconds(1);
 
     private final int links;

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 
 /**
  * Runs tasks concurrently, and passes their results to the submitting thread in the order of
- * submission. The number of tasks in flight is bounded, and so is the memory that they declare.
+ * submission. It limits both the number of tasks in flight and the total memory that they use.
  *
- * @param <T> a result
+ * @param <T> the type of a task's result
  */
 final class Ahead<T> implements AutoCloseable {
     private record Task<T>(Future<T> result, long bytes) {}
@@ -31,7 +31,10 @@ final class Ahead<T> implements AutoCloseable {
         this(Executors.newVirtualThreadPerTaskExecutor(), maxTasks, Long.MAX_VALUE, use);
     }
 
-    /** Shuts {@code threads} down when it is closed. */
+    /**
+     * Creates an instance that runs its tasks on {@code threads}, and shuts that executor down when
+     * it is closed.
+     */
     Ahead(ExecutorService threads, int maxTasks, long maxBytes, Consumer<T> use) {
         this.threads = threads;
         this.maxTasks = maxTasks;
@@ -39,12 +42,15 @@ final class Ahead<T> implements AutoCloseable {
         this.use = use;
     }
 
-    /** Starts a task as soon as the bounds allow it. */
+    /** Starts a task, first waiting for earlier tasks if the limit is reached. */
     void add(Callable<T> work) {
         add(0, work);
     }
 
-    /** The same for a task that holds this much memory until its result is used. */
+    /**
+     * Starts a task that uses {@code taskBytes} of memory until its result is consumed, first
+     * waiting for earlier tasks if a limit is reached.
+     */
     void add(long taskBytes, Callable<T> work) {
         while (!inFlight.isEmpty()
                 && (inFlight.size() >= maxTasks || bytes + taskBytes > maxBytes)) {

@@ -5,24 +5,25 @@ import io.ashlar.metadata.model.SnapshotRow;
 import java.util.Objects;
 
 /**
- * The description of a backup. It is stored in the backup's root, which is written last: without a
- * root there is no backup.
+ * The description of a backup. It is stored in an object called the backup's root. The root is
+ * written last, so a backup exists only once its root does.
  *
- * @param format the format version of the root, maps and packs
+ * @param format the format version of the backup's objects
  * @param cluster the id of the volume's cluster; empty if the root does not record it
  * @param volume the volume's name at the time of the backup
- * @param volumeId distinguishes the volume from others in the cluster that had or will have its
- *     name
- * @param name unique among the volume's backups
+ * @param volumeId the volume's id, which distinguishes it from earlier and later volumes with the
+ *     same name
+ * @param name the backup's name, which is unique among the volume's backups
  * @param snapshotId the id of the saved snapshot; later snapshots have higher ids
  * @param atMillis the time of the snapshot, in ms since 1970
  * @param size the volume's size in bytes
  * @param data the number of bytes in allocated blocks
  * @param sent the number of bytes that this backup wrote to the store
- * @param mark the snapshot's position, from which the next backup computes the changes
+ * @param mark the snapshot's position in the volume's write history; the next backup sends the
+ *     changes after this position
  * @param encrypted whether the volume was encrypted; the target of a restore must then be
  *     encrypted, too
- * @param map the location of its {@link BackupMap}
+ * @param map the location of the backup's block map ({@link BackupMap})
  */
 public record Backup(
         int format,
@@ -47,8 +48,9 @@ public record Backup(
     }
 
     /**
-     * Whether a backup of the given snapshot may be incremental to this one. Every cluster counts
-     * ids and changes from 1, so they can be compared only within one cluster.
+     * Whether this backup can be the base of an incremental backup of the given snapshot. The
+     * clusters must match, because volume ids, snapshot ids and write positions are unique only
+     * within one cluster.
      *
      * @param from the cluster of the snapshot
      */
@@ -58,7 +60,7 @@ public record Backup(
                 && snapshotId <= snapshot.id().value();
     }
 
-    /** The same backup with another map location. */
+    /** Returns a copy of this description with a different location for the block map. */
     Backup at(Place place) {
         return new Backup(
                 format,

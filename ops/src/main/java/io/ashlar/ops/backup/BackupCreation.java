@@ -12,14 +12,18 @@ import java.util.Set;
 import java.util.function.DoubleConsumer;
 
 /**
- * Saves a snapshot under the volume's lock. One thread.
+ * Creates one backup from a snapshot. It runs on one thread, and the caller holds the volume's
+ * lock. The steps are:
  *
  * <ol>
- *   <li>Packs with the changed blocks and maps are uploaded, with a checkpoint from time to time.
- *   <li>A last checkpoint names the whole backup. If the lock is taken over after the next check,
- *       that keeps the packs until the root arrives.
- *   <li>A listing shows that the store has every pack that the backup needs.
- *   <li>The root is written. The backup is reported only if the lock was still held afterwards.
+ *   <li>Upload the changed blocks and the block maps in packs, and write a checkpoint from time to
+ *       time.
+ *   <li>Write a final checkpoint that refers to the whole backup. Pruning keeps the packs of a
+ *       checkpoint, so they survive even if another command takes over the lock just before the
+ *       root is written.
+ *   <li>List the store, to confirm that it has every pack that the backup needs.
+ *   <li>Write the root, the object that makes the backup visible. Report success only if the lock
+ *       is still held afterwards.
  * </ol>
  */
 final class BackupCreation {
@@ -30,7 +34,7 @@ final class BackupCreation {
     private final DoubleConsumer progress;
     private final Roots roots;
 
-    /** {@code progress} receives values from 0 to 1. */
+    /** Prepares a backup. {@code progress} receives the completed fraction, from 0 to 1. */
     BackupCreation(
             VolumeStore store,
             VolumeLock lock,
@@ -45,7 +49,10 @@ final class BackupCreation {
         this.roots = Roots.read(store);
     }
 
-    /** With {@code full}, no data is shared with earlier backups. */
+    /**
+     * Creates the backup and returns its root. If {@code full} is set, the backup shares no data
+     * with earlier backups.
+     */
     Root run(boolean full) {
         check();
         if (!roots.labelled()) {
@@ -56,7 +63,8 @@ final class BackupCreation {
             try {
                 return attempt(full);
             } catch (StorageException e) {
-                // A damaged map of the base was found: the next attempt does not use its pack.
+                // Retry only if this attempt found a newly damaged pack, such as one with the base
+                // backup's map. The next attempt avoids that pack.
                 if (!VolumeStore.isDamage(e) || store.unreadablePacks().size() == known) {
                     throw e;
                 }
@@ -154,8 +162,9 @@ final class BackupCreation {
     }
 
     /**
-     * Deletes the packs of a failed run if no checkpoint names them, or if they have filled the
-     * store. A command that took the lock over may need them, hence the check of the lock.
+     * Deletes the packs of a failed run if no checkpoint refers to them, or if they have filled the
+     * store. It checks the lock first, because a command that has taken over the lock may be using
+     * these packs.
      */
     private void discardUnlessResumable(
             NewPacks packs, Checkpoints checkpoints, StorageException cause) {

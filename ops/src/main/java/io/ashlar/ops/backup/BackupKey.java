@@ -61,7 +61,10 @@ public final class BackupKey {
         return file.map(KeyFile::warnings).orElse(List.of());
     }
 
-    /** Fails if other users can know the key. Commands that change a store call it. */
+    /**
+     * Fails if the key is not secret: other users can read the file, or the line used as the key is
+     * a comment or header. Commands that change a store call this method.
+     */
     void requireSecret() {
         file.ifPresent(KeyFile::requireSecret);
     }
@@ -71,12 +74,12 @@ public final class BackupKey {
         file.ifPresent(KeyFile::requireOneLine);
     }
 
-    /** Completes the message that this is the wrong key. */
+    /** Returns the end of the error message about a wrong key, which names the key file. */
     String hint() {
         return file.map(KeyFile::hint).orElse("");
     }
 
-    /** Identifies the key without revealing it. */
+    /** Returns a value that identifies the key without revealing it. */
     String checkValue(String salt) {
         byte[] derived =
                 derive(salt.getBytes(StandardCharsets.UTF_8), "ashlar backup key check")

@@ -9,17 +9,18 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The top level of a backup's block map: the location of the {@link Leaf} of each 128 MiB part of
- * the volume. Unchanged leaves are shared with earlier backups. Mutable; used by one thread.
+ * The top level of a backup's two-level block map. The volume is divided into parts of 128 MiB, and
+ * each part has its own block map, a {@link Leaf}. This class records where each leaf is stored.
+ * Unchanged leaves are shared with earlier backups. Mutable; used by one thread.
  */
 final class BackupMap {
 
     /**
-     * The entry of one part.
+     * The entry for one 128 MiB part of the volume.
      *
-     * @param place the location of its {@link Leaf}
-     * @param data the data packs that the leaf refers to
-     * @param blocks the number of blocks with data
+     * @param place the location of the part's {@link Leaf}
+     * @param data the names of the data packs that the leaf refers to
+     * @param blocks the number of blocks in the part that have data
      */
     record Part(Place place, List<String> data, int blocks) {
         boolean uses(Set<String> packs) {
@@ -29,28 +30,33 @@ final class BackupMap {
 
     private final TreeMap<Integer, Part> parts = new TreeMap<>();
 
-    /** Stored after {@link #repaired}, one number for each pack. */
+    /**
+     * The minimum length of each pack, by name. The encoding has these numbers after {@link
+     * #repaired}.
+     */
     private final Map<String, Integer> minLengths = new HashMap<>();
 
     /**
-     * Whether the gaps that {@link #completeBelow} describes were filled. It is stored as the
-     * number 1 or 0 after the parts, where earlier versions do not read.
+     * Whether the gaps that {@link #completeBelow} describes were filled. The encoding has it as
+     * the number 1 or 0 after the parts, so earlier versions, which stop reading there, ignore it.
      */
     private boolean repaired;
 
     /**
-     * The offset below which this map, the base of a new backup, certainly lacks no block. Earlier
-     * releases could record too small a size for a snapshot of a growing volume. Their later
-     * incremental backups then lacked the blocks that were already written beyond that size.
+     * Returns the offset below which this map is known to contain every block. A new backup that
+     * builds on this map must read all data beyond that offset again.
      *
-     * @param size of this map's backup
-     * @param smallest size of all backups that it may build on
+     * <p>Earlier releases could record too small a size for a snapshot of a growing volume. Their
+     * later incremental backups then lacked the blocks that were already written beyond that size.
+     *
+     * @param size the volume size recorded in this map's backup
+     * @param smallest the smallest volume size among the backups that this map may build on
      */
     long completeBelow(long size, long smallest) {
         return repaired ? size : smallest;
     }
 
-    /** All data beyond {@link #completeBelow} was read again into this map. */
+    /** Records that all data beyond {@link #completeBelow} was read again into this map. */
     void markRepaired() {
         repaired = true;
     }
@@ -60,7 +66,10 @@ final class BackupMap {
         return parts;
     }
 
-    /** A pack that is shorter than this was truncated; 0 if an earlier release wrote the map. */
+    /**
+     * The length that a pack must have at least; a shorter pack was truncated. It is 0 if an
+     * earlier release wrote the map.
+     */
     int minLength(String pack) {
         return minLengths.getOrDefault(pack, 0);
     }

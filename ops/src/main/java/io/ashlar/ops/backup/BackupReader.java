@@ -10,8 +10,9 @@ import java.util.function.DoubleConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Verifies and restores the backups of one volume. It takes no lock and needs no writable store. A
- * pruning may therefore move or delete a backup while it is read, which is not damage.
+ * Verifies and restores the backups of one volume. It takes no lock and works on a read-only store.
+ * A concurrent pruning may therefore move a backup's data or delete the backup. This class detects
+ * both cases, and does not report them as damage.
  */
 final class BackupReader {
     private static final Pattern DATED =
@@ -74,7 +75,7 @@ final class BackupReader {
         return newest;
     }
 
-    /** The backup as the store has it now; empty if it was deleted. */
+    /** Reads a backup's description from the store again; empty if the backup was deleted. */
     private Optional<Backup> current(Backup backup) {
         Optional<Root> now = Roots.read(store, backup.name(), true);
         if (now.isEmpty() && store.readIfPresent(store.label()).isEmpty()) {
@@ -86,7 +87,7 @@ final class BackupReader {
         return now.filter(root -> root.isVersionOf(backup)).map(Root::backup);
     }
 
-    /** Leaves out the backups that were deleted while it ran. */
+    /** Verifies backups. The result omits those that were deleted during the verification. */
     List<Backups.Checked> verify(List<Backup> backups) {
         List<Backups.Checked> results = new ArrayList<>();
         for (Backups.Checked checked : new Verification(store).run(backups)) {
@@ -108,7 +109,7 @@ final class BackupReader {
         return results;
     }
 
-    /** Returns the ranges that were skipped. */
+    /** Restores a backup, and returns the unreadable ranges that were skipped. */
     List<Backups.Skipped> restore(
             Backup backup, RestoreTarget target, boolean skipUnreadable, DoubleConsumer progress) {
         int known = store.unreadablePacks().size();
@@ -128,7 +129,10 @@ final class BackupReader {
                         .orElse(skipped);
     }
 
-    /** After a failed read: the backup with its new map, or empty if it is really damaged. */
+    /**
+     * Checks, after a failed read, whether a pruning has moved the backup's data. Returns the
+     * backup with its new map if so, or empty if the backup is really damaged.
+     */
     private Optional<Backup> moved(Backup backup) {
         Backup now =
                 current(backup)

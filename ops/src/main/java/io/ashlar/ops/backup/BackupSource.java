@@ -5,7 +5,10 @@ import io.ashlar.dataplane.volume.SnapshotMark;
 import io.ashlar.metadata.model.SnapshotRow;
 import java.util.function.Consumer;
 
-/** The snapshot that a backup saves. Tests have one without a cluster. */
+/**
+ * The snapshot that a backup reads from. This is an interface so that tests can supply a snapshot
+ * without running a cluster.
+ */
 interface BackupSource {
     /** Reads the snapshot's bytes. Thread-safe. */
     interface Reader extends AutoCloseable {
@@ -24,10 +27,13 @@ interface BackupSource {
 
     SnapshotRow snapshot();
 
-    /** The ranges that have data, in order; the rest is zeros. */
+    /** Reports, in order, the ranges that have data. All other bytes are zeros. */
     void data(long from, long end, Consumer<SnapshotSource.Changed> use);
 
-    /** As {@link SnapshotSource#changes(SnapshotMark, long, Consumer)}. */
+    /**
+     * Reports the ranges that have changed since an earlier snapshot; see {@link
+     * SnapshotSource#changes(SnapshotMark, long, Consumer)}.
+     */
     void changes(SnapshotMark since, long earlierBytes, Consumer<SnapshotSource.Changed> use);
 
     Reader open();

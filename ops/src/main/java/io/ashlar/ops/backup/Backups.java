@@ -20,13 +20,16 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.stream.Collectors;
 
-/** The backups of all volumes in one store. Interrupting a thread cancels its call. */
+/**
+ * Creates, lists, verifies, restores and prunes the backups in one store, which is a directory or
+ * an S3 bucket. Calls block; interrupt the calling thread to cancel one.
+ */
 public final class Backups implements AutoCloseable {
 
     /**
      * The result of verifying one backup.
      *
-     * @param damage the findings; empty if the backup can be restored
+     * @param damage a description of each problem found; empty if the backup can be restored
      */
     public record Checked(Backup backup, List<String> damage) {}
 
@@ -38,7 +41,10 @@ public final class Backups implements AutoCloseable {
      */
     public record Pruned(List<String> deleted, long bytes) {}
 
-    /** A backup whose root is damaged, so that only its name is known. */
+    /**
+     * A backup whose root (the object that describes it) is damaged, so that only its name is
+     * known.
+     */
     public record Unreadable(String volume, String name, String reason) {
         /** A sentence for the operator. */
         public String description() {
@@ -46,7 +52,7 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /** The contents of a store. The backups of each volume are together, the oldest first. */
+    /** The backups in a store, grouped by volume, with the oldest backup of each volume first. */
     public record Listing(List<Backup> backups, List<Unreadable> unreadable) {}
 
     /** Bytes that a restore could not read, and left as zeros. */
@@ -108,16 +114,20 @@ public final class Backups implements AutoCloseable {
         }
     }
 
-    /** The same open store, which passes its warnings on instead of logging them. */
+    /**
+     * Returns a view of this open store that passes warnings to the given consumer instead of
+     * logging them.
+     */
     public Backups warningTo(Consumer<String> warnings) {
         return new Backups(objects, key, compression, environment.warningTo(warnings));
     }
 
     /**
-     * The same open store for a scheduled job. It takes over a lock of the same job at once, unless
-     * that has a higher epoch. That is safe even if the lock's holder is still running.
+     * Returns a view of this open store for a scheduled job. The view immediately takes over a lock
+     * left by another run of the same job, unless that run has a higher epoch. The takeover is safe
+     * even if the other run is still active.
      *
-     * @param job unique across clusters
+     * @param job an id of the job that is unique across clusters
      */
     public Backups forJob(String job, long epoch) {
         return new Backups(
@@ -146,7 +156,7 @@ public final class Backups implements AutoCloseable {
         return listing(volume).backups();
     }
 
-    /** The same, with the backups whose roots are damaged. */
+    /** Lists the backups of one volume or of all, including the backups whose roots are damaged. */
     public Listing listing(Optional<String> volume) {
         List<Roots> all =
                 volume.map(List::of).orElseGet(objects::directories).stream()
@@ -164,18 +174,19 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Saves a snapshot. It sends what has changed since the last backup of its volume, and what
-     * that backup lacks. It resumes an interrupted backup, also one of an earlier snapshot.
+     * Backs up a snapshot. It sends the blocks that have changed since the last backup of the
+     * volume, and those that are missing or damaged in that backup. It resumes an interrupted
+     * backup, even if that was a backup of an earlier snapshot.
      *
-     * @param cluster that has the snapshot
-     * @param progress receives values from 0 to 1
+     * @param cluster the cluster that has the snapshot
+     * @param progress receives the completed fraction, from 0 to 1
      */
     public Backup create(
             ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
         return create(new ClusterSnapshot(cluster, source), name, false, progress);
     }
 
-    /** The same, but it sends all data and shares none with earlier backups. */
+    /** Backs up a snapshot in full: it sends all data, and shares none with earlier backups. */
     public Backup createFull(
             ClusterId cluster, SnapshotSource source, String name, DoubleConsumer progress) {
         return create(new ClusterSnapshot(cluster, source), name, true, progress);
@@ -200,9 +211,10 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Saves a snapshot, and repairs the earlier backups of its volume with the blocks that have not
-     * changed since. It knows of missing packs, and of the damage that {@link #verify} has found.
-     * Verify again to learn what is still damaged.
+     * Backs up a snapshot, and then uses the new backup to repair the volume's earlier backups.
+     * Only blocks that have not changed since a damaged backup can be repaired. The repair covers
+     * missing packs and the damage that {@link #verify} has recorded. Verify again afterwards to
+     * see what is still damaged.
      *
      * @return the new backup
      */
@@ -232,7 +244,7 @@ public final class Backups implements AutoCloseable {
      */
     public void restore(Backup backup, BulkClient volume, boolean zeroed, DoubleConsumer progress) {
         if (!zeroed) {
-            store(backup.volume()).map(backup); // a backup without a map leaves the volume alone
+            store(backup.volume()).map(backup); // fail before zeroing if the map is unreadable
             volume.zero(0, volume.bytes());
         }
         restoreTo(backup, RestoreTarget.of(volume), false, progress);
@@ -251,8 +263,9 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Reads everything that the backups consist of. It records damage in the store if it can, so
-     * that later backups do not build on it. Backups that are deleted meanwhile are left out.
+     * Verifies backups by reading all their data and maps. If the store is writable, it records
+     * damage there, so that later backups do not use the damaged packs. The result omits backups
+     * that are deleted during the verification.
      */
     public List<Checked> verify(List<Backup> backups) {
         return backups.stream()
@@ -272,12 +285,14 @@ public final class Backups implements AutoCloseable {
     }
 
     /**
-     * Deletes the backups that have expired, and the packs that nothing needs. Each volume that has
-     * had this name counts on its own.
+     * Deletes the expired backups, and the packs that are no longer referenced. If several volumes
+     * have had this name, the retention applies to each of them separately.
      *
-     * @param cluster the id of the cluster whose backups are meant; needed if there are several
-     * @param dryRun only reports what would be deleted
-     * @throws StorageException {@code WRONG_CLUSTER} if it is unclear whose backups are meant
+     * @param cluster the id of the cluster whose backups to prune; required if the store has
+     *     backups of this name from several clusters
+     * @param dryRun whether to only report what would be deleted
+     * @throws StorageException {@code WRONG_CLUSTER} if it is unclear which cluster's backups to
+     *     prune
      */
     public Pruned prune(
             String volume, Retention retention, Optional<String> cluster, boolean dryRun) {
@@ -297,7 +312,10 @@ public final class Backups implements AutoCloseable {
         return new Pruning(storeToChange(volume)).delete(VolumeStore.checked(name));
     }
 
-    /** Deletes what interrupted backups of a volume have sent, so that none can be resumed. */
+    /**
+     * Deletes the data that interrupted backups of a volume have uploaded. Those backups can then
+     * no longer be resumed.
+     */
     public Pruned deleteUnfinished(String volume) {
         return new Pruning(storeToChange(volume)).deleteUnfinished();
     }
@@ -324,7 +342,10 @@ public final class Backups implements AutoCloseable {
         new TableExports(objects, key, compression).save(cluster, export);
     }
 
-    /** The newest readable export; {@code cluster} is needed if the store has those of several. */
+    /**
+     * Returns the newest readable export of the mapping tables. {@code cluster} is required if the
+     * store has exports of several clusters.
+     */
     public byte[] tables(Optional<String> cluster) {
         return new TableExports(objects, key, compression).newest(cluster, environment.warnings());
     }

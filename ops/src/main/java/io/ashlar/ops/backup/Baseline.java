@@ -11,8 +11,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a new backup starts from: the map of an earlier backup, the checkpoint of an interrupted one
- * for the offsets that it had reached, or neither.
+ * Chooses the earlier data that a new backup builds on, and reports how the snapshot differs from
+ * it. There are two sources, and either may be absent: the checkpoint of an interrupted backup
+ * covers the offsets that this backup had reached, and the latest usable complete backup (the base)
+ * covers the remaining offsets.
  */
 final class Baseline {
 
@@ -26,7 +28,10 @@ final class Baseline {
     /** The smallest size among the snapshot and the backups that it may build on. */
     private final long smallestSize;
 
-    /** With {@code full}, only the checkpoint of another full backup is used. */
+    /**
+     * Chooses the baseline. If {@code full} is set, no complete backup is used, and a checkpoint
+     * only if it belongs to another full backup.
+     */
     Baseline(
             VolumeStore store,
             BackupSource source,
@@ -59,7 +64,10 @@ final class Baseline {
                                 .toList());
     }
 
-    /** A new timeline begins if the cluster has gone back behind one of its own backups. */
+    /**
+     * Returns the timeline number for the new backup. A new timeline begins if the cluster's state
+     * was rolled back to before one of its backups, because snapshot ids then repeat.
+     */
     private int timeline(List<Root> earlier) {
         int last = earlier.stream().mapToInt(root -> root.extension().timeline()).max().orElse(0);
         return contradicts(
@@ -72,8 +80,10 @@ final class Baseline {
     }
 
     /**
-     * Whether the snapshot's id was used before, or is lower than those of backups that were all
-     * taken before it. One misdated backup among later ones does not count.
+     * Whether these backups show that the cluster was rolled back. That is so if one of them has
+     * this snapshot's id but another time, or if there are backups with higher ids and all of them
+     * are older than the snapshot. All must be older, so that a single backup with a wrong date is
+     * not mistaken for a rollback.
      */
     private boolean contradicts(List<Backup> backups) {
         long id = source.snapshot().id().value();
@@ -131,19 +141,25 @@ final class Baseline {
                 .orElse(0L);
     }
 
-    /** The parts below this one come from the checkpoint. */
+    /**
+     * The number of the first part that comes from the base backup. Lower parts come from the
+     * checkpoint.
+     */
     private int firstBasePart() {
         return (int) Math.ceilDiv(resumesAt(), Leaf.BYTES);
     }
 
-    /** The map to update. Call it once. */
+    /**
+     * Returns the block map that the new backup starts from and updates. Call this method only
+     * once.
+     */
     BackupMap map() {
         BackupMap map = base.map(Start::map).orElseGet(BackupMap::new);
         checkpoint.ifPresent(start -> map.replaceBelow(firstBasePart(), start.map));
         return map;
     }
 
-    /** The packs of that map that are missing or damaged. */
+    /** The missing or damaged packs of the base backup and of the checkpoint. */
     Set<String> unusable() {
         return Stream.concat(base.stream(), checkpoint.stream())
                 .flatMap(start -> start.unusable.stream())
@@ -157,7 +173,8 @@ final class Baseline {
         long rest = Math.min(size, firstBasePart() * Leaf.BYTES);
         checkpoint.ifPresent(start -> {
             source.changes(start.mark, start.root.backup().size(), run -> to.add(run, 0, resumed));
-            // The checkpoint may have an incomplete last block there, which was trimmed since.
+            // The checkpoint may end with an incomplete block, which may have been trimmed since.
+            // Clear that block; it is read again below if it has data.
             if (resumed < savedBytes(start.root)) {
                 to.add(new SnapshotSource.Changed(resumed, 1, false), 0, size);
             }

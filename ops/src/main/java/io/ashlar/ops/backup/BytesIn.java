@@ -26,7 +26,10 @@ final class BytesIn {
         return at < bytes.length;
     }
 
-    /** Interned: the maps of a large volume repeat the same pack names many times. */
+    /**
+     * Reads a string. It is interned, because the maps of a large volume repeat the same pack names
+     * many times.
+     */
     String text() {
         int length = number();
         at += length;

@@ -8,7 +8,11 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Collects ordered runs of changed bytes into one set of blocks for each part. One thread. */
+/**
+ * Groups changed byte ranges by the 128 MiB part of the volume that they fall in, and passes on the
+ * changed blocks of each part as bit sets. The ranges must be added in ascending order. Used by one
+ * thread.
+ */
 final class ChangesByPart {
     /**
      * The changed blocks of one part.
@@ -27,10 +31,11 @@ final class ChangesByPart {
     private Optional<Changes> current = Optional.empty();
 
     /**
-     * A collector.
+     * Creates a collector.
      *
-     * @param required parts that are passed on even if nothing in them has changed
-     * @param use receives the parts in order
+     * @param required the numbers of the parts that are passed on even if nothing in them has
+     *     changed
+     * @param use receives the changes of each part, in order
      */
     ChangesByPart(Collection<Integer> required, Consumer<Changes> use) {
         this.required = new TreeSet<>(required);
@@ -41,7 +46,10 @@ final class ChangesByPart {
         add(run, 0, Long.MAX_VALUE);
     }
 
-    /** Adds what lies between two offsets of a run. */
+    /**
+     * Adds the portion of a changed range that lies between the offsets {@code from} and {@code
+     * to}.
+     */
     void add(SnapshotSource.Changed run, long from, long to) {
         long at = Math.max(run.offset(), from) / Blocks.SIZE;
         long end = Blocks.covering(Math.min(run.end(), to));

@@ -5,11 +5,16 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The checkpoints of one run of a backup. A checkpoint is a root whose map is complete up to an
- * offset. The next backup resumes from it, and pruning keeps its packs. One thread.
+ * Writes and deletes the checkpoints of one backup run. A checkpoint has the same format as a
+ * backup's root object, but its block map is complete only up to some offset. If the run is
+ * interrupted, the next backup resumes from the checkpoint, and pruning keeps the packs that it
+ * refers to. Used by one thread.
  */
 final class Checkpoints {
-    /** Each checkpoint stores the whole map, so the interval grows with what was sent. */
+    /**
+     * The interval between checkpoints is the data sent so far divided by this number. It grows
+     * because each checkpoint stores the whole map again.
+     */
     private static final int INTERVAL_DIVISOR = 8;
 
     private static final long MAX_INTERVAL_BYTES = 8L << 30;
@@ -22,7 +27,10 @@ final class Checkpoints {
     private int packsAtLastCheckpoint;
     private volatile boolean mayBeStored;
 
-    /** {@code earlier} are the checkpoints of other runs that this run makes obsolete. */
+    /**
+     * Creates the checkpoint writer of a run. {@code earlier} names the checkpoints of other runs,
+     * which become obsolete when this run completes.
+     */
     Checkpoints(VolumeStore store, NewPacks packs, List<String> earlier) {
         this.store = store;
         this.packs = packs;
@@ -43,7 +51,10 @@ final class Checkpoints {
         return true;
     }
 
-    /** The part of a map that lies below a block; {@code leaf} is the map of that block's part. */
+    /**
+     * Returns a copy of the map that ends before block {@code endBlock} of the given part. {@code
+     * leaf} is that part's block map.
+     */
     BackupMap below(BackupMap map, int part, Leaf leaf, int endBlock) {
         BackupMap saved = new BackupMap();
         saved.replaceBelow(part, map);
@@ -73,7 +84,10 @@ final class Checkpoints {
         store.objects().delete(own);
     }
 
-    /** Deletes all checkpoints after the backup is complete. A later pruning does it otherwise. */
+    /**
+     * Deletes this run's checkpoint and the obsolete ones, after the backup is complete. A failure
+     * is only a warning, because a later pruning deletes them too.
+     */
     void deleteAll() {
         try {
             deleteOwn();

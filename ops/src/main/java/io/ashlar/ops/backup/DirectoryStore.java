@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  */
 final class DirectoryStore implements ObjectStore {
 
-    /** Begins the name of a file that is being written, or that a killed command left. */
+    /** The name prefix of a file that is being written, or that a killed command left behind. */
     static final String TEMPORARY = ".unfinished-";
 
     /** Directories that file servers add, such as {@code .snapshot} and {@code @eaDir}. */
@@ -131,7 +131,10 @@ final class DirectoryStore implements ObjectStore {
         return parent == null ? root : parent;
     }
 
-    /** Creates the directories below the root, durably. If the root is gone, so is the store. */
+    /**
+     * Durably creates a file's parent directories. It never creates the store's own directory: if
+     * that is missing, the store is unavailable.
+     */
     private void makeParent(Path file) throws IOException {
         Path directory = parent(file);
         if (directory.equals(root) || Files.isDirectory(directory)) {
@@ -167,7 +170,10 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    /** Only "no such file" means that there is nothing: any other error fails the listing. */
+    /**
+     * Lists objects. Only the error "no such file" counts as an empty directory; any other error
+     * fails the listing.
+     */
     @Override
     public List<Entry> list(String prefix) {
         int slash = prefix.lastIndexOf('/') + 1;
@@ -243,7 +249,10 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    /** Durable when it returns: a root must not come back after its packs are gone. */
+    /**
+     * Deletes an object durably. Otherwise a crash could bring back a backup's root after its packs
+     * were deleted.
+     */
     @Override
     public void delete(String name) {
         deleteAll(List.of(name));
@@ -266,7 +275,10 @@ final class DirectoryStore implements ObjectStore {
         }
     }
 
-    /** An I/O error counts as damage of one file only while the store's directory can be listed. */
+    /**
+     * Converts a read error. It counts as damage to one file only if the store's directory can
+     * still be listed; otherwise the whole store has failed.
+     */
     private StorageException unreadable(String name, IOException why) {
         try {
             children("");

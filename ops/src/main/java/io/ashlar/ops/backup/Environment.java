@@ -9,12 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What backup commands need besides the store itself. Tests replace parts of it.
+ * The settings and system services that backup commands use. Tests replace some of them.
  *
- * @param packBytes the size at which a pack is sent
- * @param threads makes an executor for each group of concurrent requests
- * @param owner is named in the locks
- * @param warnings receives what the operator should know although the command continues
+ * @param packBytes the size at which a pack is full and is uploaded
+ * @param threads creates an executor for each group of concurrent requests
+ * @param owner the identity that this process records in its locks
+ * @param warnings receives messages about problems that do not stop the command
  */
 record Environment(
         int packBytes,

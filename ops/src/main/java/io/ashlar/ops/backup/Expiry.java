@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Decides which backups a {@link Retention} lets go. It deletes nothing itself. */
+/** Decides which backups have expired under a {@link Retention}. It deletes nothing itself. */
 final class Expiry {
     private static final Duration CLOCK_TOLERANCE = Duration.ofDays(1);
 
@@ -19,7 +19,10 @@ final class Expiry {
     private final Predicate<Backup> intact;
     private final Instant now;
 
-    /** {@code intact} is asked only about backups that would be kept. */
+    /**
+     * Creates an instance. {@code intact} tests whether a backup is undamaged, and is called only
+     * for backups that the retention would keep.
+     */
     Expiry(Retention retention, Predicate<Backup> intact, Instant now) {
         this.retention = retention;
         this.intact = intact;
@@ -27,10 +30,11 @@ final class Expiry {
     }
 
     /**
-     * The expired backups among these, which are in the order of {@link Roots}. Each volume counts
-     * on its own. A damaged backup is kept like any other, but does not displace an intact one.
+     * Returns the expired backups among {@code roots}, which must be sorted as in {@link Roots}.
+     * The retention applies to each volume separately. A damaged backup is kept like any other, but
+     * does not count toward the retention's limits, so it never causes an intact backup to expire.
      *
-     * @throws StorageException {@code INVALID} if their times show that a clock was wrong
+     * @throws StorageException {@code INVALID} if the backups' times show that a clock was wrong
      */
     List<Backup> of(List<Root> roots) {
         List<Backup> expired = new ArrayList<>();

@@ -10,9 +10,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The objects of a volume that nothing needs. Kept backups need their packs. So do the checkpoint
- * of an interrupted backup and a pending root, because the command that wrote them may still be
- * running and write its root at any time.
+ * Finds and deletes the unreferenced objects of one volume in a backup store. A pack is kept if a
+ * retained backup refers to it. It is also kept if the checkpoint of an unfinished backup or a
+ * pending root (see {@code RootReplacement}) refers to it, because the command that wrote that
+ * object may still be running and may complete at any time.
  */
 final class Garbage {
 
@@ -27,7 +28,7 @@ final class Garbage {
     /**
      * Finds the garbage.
      *
-     * @param roots as they were before any was deleted
+     * @param roots the volume's backups, as listed before any of them was deleted
      * @param deleted the names of the backups that are not kept
      */
     Garbage(VolumeStore store, Roots roots, Set<String> deleted) {
@@ -90,12 +91,15 @@ final class Garbage {
         return needed.contains(pack) || pinned.contains(pack);
     }
 
-    /** Kept backups whose root or map cannot be read. While there is one, no pack is garbage. */
+    /**
+     * The names of the retained backups whose root or map cannot be read. If there is one, no pack
+     * is deleted, because it is unknown which packs that backup needs.
+     */
     List<String> unreadable() {
         return unreadable;
     }
 
-    /** The kept backups that lack nothing, the oldest first. */
+    /** The retained backups that have no missing or damaged pack, the oldest first. */
     List<Root> intact() {
         return intact;
     }
@@ -124,9 +128,11 @@ final class Garbage {
     }
 
     /**
-     * Deletes the garbage, after the caller has deleted the roots. The lock is checked after
-     * everything was listed and before any pack goes. A later holder of the lock can therefore only
-     * build on what was kept here, however long this command is paused.
+     * Deletes the garbage. The caller has already deleted the roots of the expired backups.
+     *
+     * <p>The lock is checked after all listings and before any pack is deleted. A command that
+     * takes over the lock after that check can build only on backups and checkpoints whose packs
+     * are kept here. The deletion is therefore safe however long this command is paused.
      */
     void delete(VolumeLock lock) {
         if (!unreadable.isEmpty()) {
@@ -134,7 +140,7 @@ final class Garbage {
         }
         lock.check();
         obsolete.forEach(store.objects()::delete);
-        lock.check(); // a successor could have resumed from one of those checkpoints
+        lock.check(); // a new lock holder may have resumed one of those checkpoints
         store.objects().deleteAll(deadPacks());
         store.objects().deleteAll(packs.markersExcept(this::isNeeded));
     }

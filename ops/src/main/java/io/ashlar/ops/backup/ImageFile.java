@@ -89,7 +89,7 @@ public final class ImageFile implements RestoreTarget, AutoCloseable {
         }
     }
 
-    /** Gives the flushed image its name. */
+    /** Renames the image to its final name. The caller has flushed it. */
     public void commit() {
         try {
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The file of a {@link BackupKey}, and what may be wrong with it. */
+/** Reads the file of a {@link BackupKey}, and checks its permissions and format. */
 final class KeyFile {
     private static final Pattern COMMENT_OR_HEADER = Pattern.compile("(#|;|//|-----).*");
 
@@ -22,7 +22,10 @@ final class KeyFile {
     /** Whether its mode lets other users read it. */
     private final boolean readableMode;
 
-    /** Whether other users can also reach it: no directory above it keeps them out. */
+    /**
+     * Whether other users can really read the file: its mode allows that, and they can traverse
+     * every directory above it.
+     */
     private final boolean exposed;
 
     private KeyFile(Path path, List<String> lines, boolean readableMode, boolean exposed) {

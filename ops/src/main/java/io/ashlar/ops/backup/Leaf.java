@@ -11,12 +11,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The block map of one 128 MiB part of a volume: the chunk that holds each allocated block. All
- * other blocks are zeros. Mutable; used by one thread.
+ * The block map of one 128 MiB part of a volume. It maps each allocated block to a position in a
+ * chunk, which is a group of up to 64 blocks that are compressed together. Unmapped blocks are
+ * zeros. Mutable; used by one thread.
  */
 final class Leaf {
 
-    /** 128 MiB. */
+    /** The number of blocks in a part, which makes 128 MiB. */
     static final int BLOCKS = 32768;
 
     static final long BYTES = (long) BLOCKS * Blocks.SIZE;

@@ -10,21 +10,31 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Reads each distinct {@link Leaf} of some backups once, part by part, in bounded memory. A chunk
- * belongs to one part, so a visitor can forget a part at its end. One thread.
+ * Iterates over the block maps of several backups, one 128 MiB part of the volume at a time, in
+ * bounded memory. A version of a part is one distinct {@link Leaf}; it is read once, even if
+ * several backups share it. No data chunk spans two parts, so a visitor can discard its state at
+ * the end of each part. Used by one thread.
  */
 final class LeafVersions {
-    /** All methods run on the calling thread. Backups are given by their index in the list. */
+    /**
+     * Receives the leaves. All methods run on the thread that called {@code visit}. A set of
+     * backups is passed as their indexes in the list of backups.
+     */
     interface Visitor {
         void leaf(Place place, Leaf leaf, BitSet backups);
 
         void unreadable(BitSet backups, StorageException cause);
 
-        /** Follows the last version of a part. Returns whether to continue. */
+        /**
+         * Called after the last version of a part. Returns whether to continue with the next part.
+         */
         boolean endOfPart();
     }
 
-    /** About 70 MB of heap. With more versions, the backups' maps are read several times. */
+    /**
+     * The most leaf locations held in memory at once, about 70 MB of heap. If there are more, the
+     * backups' maps are read in several passes.
+     */
     static final int MAX_VERSIONS = 500_000;
 
     private static final int IN_FLIGHT = 8;
@@ -65,7 +75,10 @@ final class LeafVersions {
         }
     }
 
-    /** Collects as many parts from {@code first} on as fit, and returns the first that does not. */
+    /**
+     * Collects the leaf locations of as many parts from {@code first} on as fit in memory, and
+     * returns the number of the first part that does not fit.
+     */
     private int collect(
             int first,
             Predicate<BackupMap.Part> wanted,

@@ -12,14 +12,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The process, and the scheduled job if any, that holds a lock. It is part of the lock's name, so
- * that another command can tell without waiting that the holder has ended or was replaced.
+ * Identifies the process that holds a lock, and its scheduled job if it has one. The identity is
+ * part of the lock object's name. Another command can therefore see that the holder has exited or
+ * was replaced, and need not wait for the lock to expire.
  *
- * @param machine a digest of the boot id and the PID namespace, or {@link #NONE}
- * @param started the process's start time in clock ticks, which tells it from a later one with the
- *     same PID
- * @param job a digest of the job's id, or {@link #NONE}
- * @param epoch increases whenever the job is given to another runner
+ * @param machine a digest of the boot id and the PID namespace, or {@link #NONE} if they are
+ *     unknown
+ * @param started the process's start time in clock ticks, which distinguishes it from a later
+ *     process with the same PID
+ * @param job a digest of the job's id, or {@link #NONE} if there is no job
+ * @param epoch the job's epoch, which increases whenever the job is assigned to another runner
  */
 record LockOwner(String machine, long pid, long started, String job, long epoch) {
     static final String NONE = "0";
@@ -28,7 +30,10 @@ record LockOwner(String machine, long pid, long started, String job, long epoch)
             Pattern.compile(
                     "([0-9a-f]+)-(\\d{1,18})-(\\d{1,18})-([0-9a-f]+)-(\\d{1,18})-[0-9a-f]+");
 
-    /** In {@code /proc/PID/stat}, counted from the field after the command name. */
+    /**
+     * The index of the process state in {@code /proc/PID/stat}, counted from the field after the
+     * command name.
+     */
     private static final int STATE_FIELD = 0;
 
     private static final int START_FIELD = 19;
@@ -42,7 +47,7 @@ record LockOwner(String machine, long pid, long started, String job, long epoch)
             return new LockOwner(
                     digest(machine), pid, Long.parseLong(stat(pid)[START_FIELD]), NONE, 0);
         } catch (IOException | NumberFormatException e) {
-            return new LockOwner(NONE, 0, 0, NONE, 0); // its locks can only expire
+            return new LockOwner(NONE, 0, 0, NONE, 0); // others cannot detect its exit
         }
     }
 
@@ -62,7 +67,7 @@ record LockOwner(String machine, long pid, long started, String job, long epoch)
                         UUID.randomUUID().getLeastSignificantBits());
     }
 
-    /** Reads what {@link #uniqueName} returned. */
+    /** Parses a name that {@link #uniqueName} returned. */
     static Optional<LockOwner> parse(String name) {
         Matcher m = TEXT.matcher(name);
         return m.matches()

@@ -8,24 +8,35 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Turns the map of an earlier backup into that of a snapshot, part by part. It uploads the blocks
- * that have changed, and those whose pack is missing or damaged. One thread, which reads and
- * compresses on many.
+ * Updates the block map of an earlier backup to match a new snapshot, one part of the volume at a
+ * time. It uploads the blocks that have changed, and those whose pack is missing or damaged. One
+ * thread calls it; reading and compression run on worker threads.
  */
 final class MapUpdate implements AutoCloseable {
-    /** Is told after each chunk that the map is complete below a block. */
+    /** Is notified after each chunk of how far the block map is complete. */
     interface Listener {
-        /** {@code leaf} is the part's map so far; {@code endBlock} counts from the part's start. */
+        /**
+         * Reports that the map is complete below {@code endBlock}, which counts from the start of
+         * the part. {@code leaf} is the part's map so far.
+         */
         void saved(int part, Leaf leaf, int endBlock);
     }
 
-    /** 256 KiB: large enough to compress well, and small enough to read for one block. */
+    /**
+     * The number of blocks in a chunk (256 KiB). That is large enough to compress well, and small
+     * enough to fetch when only one of its blocks is needed.
+     */
     private static final int CHUNK_BLOCKS = 64;
 
     private static final int CHUNKS_IN_FLIGHT = 48;
     private static final int LEAVES_IN_FLIGHT = 8;
 
-    /** A part's map without the blocks that are zeros now, and the blocks to upload. */
+    /**
+     * The remaining work for one part of the volume.
+     *
+     * @param leaf the part's block map, from which the blocks that are now zeros have been removed
+     * @param upload the blocks to upload
+     */
     private record Work(int part, Leaf leaf, BitSet upload) {}
 
     private final VolumeStore store;
@@ -57,8 +68,8 @@ final class MapUpdate implements AutoCloseable {
     }
 
     /**
-     * Applies the changes of a part. Parts come in order, and include all that use an unusable
-     * pack.
+     * Applies the changes of one part. The caller adds parts in ascending order, and must include
+     * every part that uses a missing or damaged pack, even if it has not changed.
      */
     void add(ChangesByPart.Changes changes) {
         Optional<BackupMap.Part> before = Optional.ofNullable(map.parts().get(changes.part()));

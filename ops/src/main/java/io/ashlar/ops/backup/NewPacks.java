@@ -11,11 +11,14 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The packs that a command adds to a store: those with data, and those with maps. One thread. */
+/**
+ * Writes and uploads the new packs of one command. Data and block maps go into separate packs. Used
+ * by one thread.
+ */
 final class NewPacks implements AutoCloseable {
     private static final int UPLOADS = 16;
 
-    /** The uploads in flight may hold the memory of so many full packs, and a little more. */
+    /** The memory limit for the uploads in flight, as a multiple of the pack size. */
     private static final double FULL_PACKS = 3.5;
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]+-[0-9a-f]{8}(-\\d+)?");
@@ -43,7 +46,9 @@ final class NewPacks implements AutoCloseable {
         this.maps = new PackWriter(store, id + "-maps", uploads);
     }
 
-    /** Begins the names of this command's packs, checkpoints and pending roots. */
+    /**
+     * The id of this command, which is the name prefix of its packs, checkpoints and pending roots.
+     */
     String id() {
         return id;
     }

@@ -16,9 +16,10 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 
 /**
- * The encoding of packs: a header, then frames. A frame is compressed, and then either encrypted or
- * followed by a checksum. The nonce is the frame's offset and the pack's name is authenticated, so
- * an encrypted frame cannot be substituted for another.
+ * Encodes and decodes packs, the objects that hold a backup's data and maps. A pack is a header
+ * followed by frames. Each frame is compressed, and then either encrypted with AES-GCM or followed
+ * by a checksum. The nonce is the frame's offset and the pack's name is authenticated, so one
+ * encrypted frame cannot be substituted for another.
  */
 final class PackForm {
 
@@ -47,7 +48,7 @@ final class PackForm {
         return ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).put(salt).array();
     }
 
-    /** An object that consists of one frame. */
+    /** Encodes an object that consists of a header and one frame. */
     byte[] sealObject(String name, byte[] raw) {
         byte[] header = header();
         byte[] frame = seal(header, name, HEADER_BYTES, compress(raw));
@@ -55,9 +56,9 @@ final class PackForm {
     }
 
     /**
-     * The content of what {@link #sealObject} returned.
+     * Decodes an object that {@link #sealObject} encoded.
      *
-     * @throws StorageException {@code CORRUPT} if it is damaged
+     * @throws StorageException {@code CORRUPT} if the object is damaged
      */
     byte[] openObject(String name, byte[] object) {
         if (object.length < HEADER_BYTES) {

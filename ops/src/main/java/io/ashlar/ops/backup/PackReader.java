@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads many frames concurrently, and those that lie close together in a pack with one request. One
- * thread.
+ * Reads many frames from packs concurrently. Frames that lie close together in a pack are fetched
+ * with a single request. One thread calls it.
  */
 final class PackReader implements AutoCloseable {
-    /** What to do with frames. */
+    /** Receives the frames that were read, and the errors of those that could not be read. */
     interface Visitor {
         /** Runs on a worker thread; the action that it returns runs on the reader's thread. */
         Runnable read(Place place, byte[] content);
@@ -22,12 +22,15 @@ final class PackReader implements AutoCloseable {
         void unreadable(Place place, StorageException cause);
     }
 
-    /** Bytes of one pack, and the frames in them. */
+    /** A byte range of one pack that is fetched with one request, and the frames in that range. */
     private record Range(String pack, int offset, int end, List<Place> frames) {}
 
     private static final int MAX_RANGE_BYTES = 16 << 20;
 
-    /** Reading this much in vain is cheaper than another request. */
+    /**
+     * The largest gap between two frames that one request covers. Reading this many unneeded bytes
+     * is cheaper than a second request.
+     */
     private static final int MAX_GAP_BYTES = 256 << 10;
 
     private static final long BYTES_IN_FLIGHT = 96 << 20;
@@ -91,7 +94,10 @@ final class PackReader implements AutoCloseable {
                 && next.offset() + next.length() - range.offset <= MAX_RANGE_BYTES;
     }
 
-    /** Empty if some of the range is unreadable; its frames are then read one by one. */
+    /**
+     * Fetches a range. Returns empty if any of it is unreadable; its frames are then read one by
+     * one.
+     */
     private Optional<byte[]> fetch(Range range, boolean firstOfPack) {
         int length = range.end - range.offset;
         return VolumeStore.unlessDamaged(
@@ -101,7 +107,7 @@ final class PackReader implements AutoCloseable {
                                 store.cacheHeader(
                                         range.pack, Arrays.copyOf(bytes, PackForm.HEADER_BYTES));
                             } else if (firstOfPack) {
-                                store.header(range.pack); // once, and not by each frame
+                                store.header(range.pack); // cache it once for all frames
                             }
                             return bytes;
                         })

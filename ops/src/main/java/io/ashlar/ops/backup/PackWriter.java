@@ -16,14 +16,17 @@ final class PackWriter {
     private String name = "";
     private int length;
 
-    /** The names of this writer's packs, and of no others, begin with {@code prefix}. */
+    /**
+     * Creates a writer whose pack names begin with {@code prefix}. No other writer may use that
+     * prefix.
+     */
     PackWriter(VolumeStore store, String prefix, Ahead<Integer> uploads) {
         this.store = store;
         this.prefix = prefix;
         this.uploads = uploads;
     }
 
-    /** Adds what {@link PackForm#compress} returned. */
+    /** Appends a frame that {@link PackForm#compress} returned, and returns its location. */
     Place add(byte[] compressed) {
         if (isEmpty()) {
             name = store.packs() + prefix + "-" + lengths.size();

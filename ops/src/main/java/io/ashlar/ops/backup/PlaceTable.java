@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Numbers the chunk locations of a leaf, so that each pack's name is stored only once. */
+/**
+ * Encodes the chunk locations of one {@code Leaf} as a numbered table, so that each location and
+ * each pack name is stored only once.
+ */
 final class PlaceTable {
 
     private final Map<Place, Integer> places = new LinkedHashMap<>();

@@ -9,7 +9,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Deletes backups of one volume, and then the packs that nothing needs. One thread. */
+/**
+ * Deletes backups of one volume, and then the packs that no remaining backup refers to. Used by one
+ * thread.
+ */
 final class Pruning {
     private final VolumeStore store;
 
@@ -18,7 +21,7 @@ final class Pruning {
     }
 
     /**
-     * Deletes the backups that have expired, and moves live blocks out of mostly dead packs.
+     * Deletes the expired backups, and compacts packs that consist mostly of unreferenced blocks.
      *
      * @param scope selects the backups to which the retention applies
      */
@@ -43,7 +46,10 @@ final class Pruning {
         }
     }
 
-    /** Checked before the lock is taken, which would create a directory for a mistyped name. */
+    /**
+     * Fails if the volume has no backups. This is checked before the lock is taken, because taking
+     * it would create a directory for a mistyped volume name.
+     */
     private void requireBackups() {
         if (Roots.names(store).isEmpty()) {
             throw Roots.noBackup(store.volume());
@@ -63,7 +69,10 @@ final class Pruning {
         return expiry.of(scope.apply(roots)).stream().map(Backup::name).toList();
     }
 
-    /** Deleting comes first: repacking needs free space. Returns the bytes that were freed. */
+    /**
+     * Deletes the expired backups and then compacts packs, in this order because compaction needs
+     * free space. Returns the number of bytes freed.
+     */
     private long deleteAndRepack(VolumeLock lock, Roots roots, List<String> expired) {
         Garbage garbage = delete(lock, roots, expired);
         if (!garbage.unreadable().isEmpty()) {
@@ -75,7 +84,7 @@ final class Pruning {
         return garbage.bytes() + repack(lock, garbage.intact(), garbage.movable());
     }
 
-    /** Returns the bytes that were freed. */
+    /** Compacts packs if that is worthwhile, and returns the number of bytes freed. */
     private long repack(VolumeLock lock, List<Root> roots, Map<String, Long> sizes) {
         List<Backup> backups = roots.stream().map(Root::backup).toList();
         if (!Repacking.pays(backups, sizes.values().stream().mapToLong(Long::longValue).sum())) {
@@ -141,8 +150,9 @@ final class Pruning {
     }
 
     /**
-     * A second listing must agree with the first: a root that one of them omits would lose its
-     * packs.
+     * Deletes the named backups, and then the garbage. Before it deletes packs, it lists the roots
+     * again and requires the same result, because a backup that a faulty listing omitted would lose
+     * its packs.
      */
     private Garbage delete(VolumeLock lock, Roots roots, List<String> names) {
         for (String name : names) {

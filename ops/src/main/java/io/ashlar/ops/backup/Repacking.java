@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Moves live blocks out of packs that are more than half dead, and then rewrites the maps that
- * refer to them. The caller replaces the backups' roots. One thread calls it; reads run
- * concurrently.
+ * Compacts packs in which more than half of the bytes are dead, meaning that no backup refers to
+ * them. It copies the live blocks to new packs, and rewrites the block maps that refer to them. The
+ * caller then replaces the backups' roots. One thread calls it; reads run concurrently.
  */
 final class Repacking {
     private static final int IN_FLIGHT = 32;
@@ -29,7 +29,7 @@ final class Repacking {
     private final LeafVersions versions;
     private final Map<String, Long> sizes;
 
-    /** {@code sizes} are those of the packs that may be replaced. */
+    /** Prepares a compaction. {@code sizes} has the size of each pack that may be replaced. */
     Repacking(VolumeStore store, List<Backup> backups, Map<String, Long> sizes) {
         this.store = store;
         this.backups = backups;
@@ -46,7 +46,9 @@ final class Repacking {
         return !backups.isEmpty() && stored > 2 * (backups.getFirst().data() + later);
     }
 
-    /** Returns the place of the new map of each backup that has one. */
+    /**
+     * Compacts the packs, and returns the location of the new map of each backup whose map changed.
+     */
     Map<Backup, Place> run(NewPacks packs) {
         Set<String> old = mostlyDead();
         Move move = new Move(old, packs);
@@ -74,12 +76,18 @@ final class Repacking {
                 .collect(Collectors.toSet());
     }
 
-    /** Finds the live blocks of each chunk of a part, one bit each: a chunk has at most 64. */
+    /**
+     * A visitor that finds the live blocks in each chunk of a part of the volume. A chunk has at
+     * most 64 blocks, so its live blocks are a bit mask in one {@code long}.
+     */
     private abstract static class LiveBlocks implements LeafVersions.Visitor {
         private final List<Place> leaves = new ArrayList<>();
         private final Map<Place, Long> live = new LinkedHashMap<>();
 
-        /** Returns whether to continue. */
+        /**
+         * Processes one part, given its leaves and the live blocks of its chunks. Returns whether
+         * to continue with the next part.
+         */
         abstract boolean part(List<Place> leaves, Map<Place, Long> live);
 
         @Override
@@ -111,7 +119,10 @@ final class Repacking {
     private static final class Count extends LiveBlocks {
         private final Map<String, Long> needed = new HashMap<>();
 
-        /** The last live block of a chunk tells how many blocks the chunk has at least. */
+        /**
+         * Adds the live bytes of one part. The number of blocks in a chunk is not recorded, so it
+         * is estimated from the position of the last live block.
+         */
         @Override
         boolean part(List<Place> leaves, Map<Place, Long> live) {
             leaves.forEach(place -> need(place, 1, 1));
@@ -172,7 +183,7 @@ final class Repacking {
         return leaf;
     }
 
-    /** The live blocks of a chunk, without gaps. */
+    /** Reads a chunk, and returns a new compressed chunk that has only its live blocks. */
     private byte[] compact(Place chunk, long live) {
         byte[] all = store.frame(chunk);
         byte[] kept = new byte[Long.bitCount(live) * Blocks.SIZE];

@@ -12,9 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Repairs the damaged backups of a volume from a new, intact backup. A block that has not changed
- * since a damaged backup is the same in both, so the damaged map can point to the new copy. Blocks
- * that have changed cannot be recovered. One thread.
+ * Repairs the damaged backups of a volume with data from a new, intact backup. If a lost block has
+ * not changed since the damaged backup was made, the new backup has the same content, so the
+ * damaged backup's map is pointed at that copy. Lost blocks that have changed since cannot be
+ * recovered. Used by one thread.
  */
 final class Repair {
     private final VolumeStore store;
@@ -23,10 +24,13 @@ final class Repair {
     private final BackupMap freshMap;
     private final StoredPacks stored;
 
-    /** Leaves that were repaired completely, which older backups may share. */
+    /**
+     * The replacement of each completely repaired leaf, by its old location. Older backups that
+     * share the leaf reuse the replacement.
+     */
     private final Map<Place, BackupMap.Part> repaired = new HashMap<>();
 
-    /** {@code fresh} is the backup of {@code source}. */
+    /** Prepares a repair. {@code fresh} is the new backup that was made from {@code source}. */
     Repair(VolumeStore store, BackupSource source, Root fresh) {
         this.store = store;
         this.source = source;
@@ -35,7 +39,10 @@ final class Repair {
         this.stored = StoredPacks.list(store);
     }
 
-    /** Returns the new roots. The newest backup comes first, because it has the fewest changes. */
+    /**
+     * Repairs the backups, and returns their new roots. It starts with the newest backup, because
+     * the fewest blocks have changed since that one.
+     */
     List<Root> run(Roots roots, NewPacks packs) {
         List<Root> changed = new ArrayList<>();
         for (Root root : roots.of(fresh.identity()).reversed()) {

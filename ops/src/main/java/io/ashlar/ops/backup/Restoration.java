@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 
-/** Writes a backup to a target. One thread, which reads and writes on many. */
+/**
+ * Restores a backup to a volume or an image file. One thread calls it; reads and writes run on
+ * worker threads.
+ */
 final class Restoration {
     private static final int LEAVES_IN_FLIGHT = 8;
 
@@ -34,7 +37,7 @@ final class Restoration {
         this.progress = progress;
     }
 
-    /** Returns the ranges that it skipped, in order. */
+    /** Runs the restore, and returns the unreadable ranges that it skipped, in order. */
     List<Backups.Skipped> run() {
         try (PackReader reader = new PackReader(store);
                 Ahead<Runnable> leaves = store.ahead(LEAVES_IN_FLIGHT, Runnable::run)) {

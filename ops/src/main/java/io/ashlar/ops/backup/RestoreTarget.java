@@ -2,9 +2,12 @@ package io.ashlar.ops.backup;
 
 import io.ashlar.ops.attach.BulkClient;
 
-/** Where a backup is restored to. It reads as zeros at the start. Thread-safe. */
+/**
+ * The destination of a restore, such as a volume or an image file. It must read as zeros before the
+ * restore starts, because only allocated blocks are written. Thread-safe.
+ */
 public interface RestoreTarget {
-    /** Keeps nothing: a restore to it shows whether the backup can be read. */
+    /** A target that discards all data. Restoring to it tests whether a backup can be read. */
     RestoreTarget DISCARD =
             new RestoreTarget() {
                 @Override
@@ -20,7 +23,7 @@ public interface RestoreTarget {
     /** Makes all writes durable. */
     void flush();
 
-    /** A volume that is new, or was zeroed. */
+    /** Returns a target that writes to a volume. The volume must be new or zeroed. */
     static RestoreTarget of(BulkClient volume) {
         return new RestoreTarget() {
             @Override

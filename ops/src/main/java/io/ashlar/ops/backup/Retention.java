@@ -13,17 +13,19 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Which backups of a volume to keep. A backup is kept if any rule keeps it. Periods are in UTC, and
- * only periods that have a backup count, so a long pause in the backups deletes nothing.
+ * The rules for which backups of a volume to keep. A backup is kept if any rule keeps it. Hours,
+ * days, weeks and months are in UTC. Only periods that have a backup are counted, so a long pause
+ * between backups does not make any of them expire.
  *
- * @param last the newest so many backups
- * @param hourly the newest backup of each of the last so many hours
- * @param daily the same for days
- * @param weekly the same for weeks, which begin on Monday
- * @param monthly the same for months
+ * @param last the number of most recent backups to keep
+ * @param hourly the number of recent hours for which the newest backup of the hour is kept
+ * @param daily the number of recent days for which the newest backup of the day is kept
+ * @param weekly the number of recent weeks for which the newest backup of the week is kept; weeks
+ *     begin on Monday
+ * @param monthly the number of recent months for which the newest backup of the month is kept
  */
 public record Retention(int last, int hourly, int daily, int weekly, int monthly) {
-    /** Zero turns a rule off. */
+    /** Rejects negative numbers. Zero turns a rule off. */
     public Retention {
         if (last < 0 || hourly < 0 || daily < 0 || weekly < 0 || monthly < 0) {
             throw new StorageException(
@@ -31,7 +33,10 @@ public record Retention(int last, int hourly, int daily, int weekly, int monthly
         }
     }
 
-    /** Whether no rule is on. Pruning refuses that. */
+    /**
+     * Whether all rules are off. Pruning rejects such a retention, because it would delete every
+     * backup.
+     */
     public boolean isEmpty() {
         return last == 0 && !usesTime();
     }

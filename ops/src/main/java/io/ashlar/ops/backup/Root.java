@@ -14,16 +14,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A backup as it is stored: one frame with two JSON documents. Earlier releases write and read only
- * the first.
+ * The root of a backup: the object that describes the backup and points to its block map. It is
+ * stored as one frame with two JSON documents, the {@code Backup} and the {@code Extension}.
+ * Earlier releases write and read only the first document.
  */
 record Root(Backup backup, Extension extension) {
     /**
-     * The second document. Where it is missing, all values are zero.
+     * The second JSON document of a root. If a root has none, all values are zero or false.
      *
-     * @param sequence higher than that of every backup under this volume name when this one began
-     * @param timeline increases when the cluster is found to have gone back in time, because its
-     *     snapshot ids and marks then repeat
+     * @param sequence a number higher than that of every backup that existed under this volume name
+     *     when this backup began
+     * @param timeline a number that increases when the cluster is found to have been rolled back to
+     *     an earlier state, after which its snapshot ids and write positions repeat
      * @param full whether the backup shares no data with an earlier one
      * @param savedBytes in a checkpoint, the offset below which the map is complete
      */
@@ -31,7 +33,10 @@ record Root(Backup backup, Extension extension) {
         static final Extension NONE = new Extension(0, 0, false, 0);
     }
 
-    /** A volume, as opposed to its name, which another volume may have had or may get. */
+    /**
+     * Identifies a volume by cluster and id. Its name is not enough, because different volumes can
+     * have the same name over time.
+     */
     record Identity(String cluster, long volumeId) {}
 
     /** The order of one volume's backups, the oldest first. It does not depend on a clock. */
@@ -65,12 +70,15 @@ record Root(Backup backup, Extension extension) {
         return backup.equals(other.at(backup.map()));
     }
 
-    /** Whether the command that wrote this checkpoint could still write a root with that name. */
+    /**
+     * Whether this is the final checkpoint of a backup with the given name, so that the command
+     * that wrote it could still overwrite the root of that name.
+     */
     boolean mayOverwrite(String root) {
         return extension.savedBytes == backup.size() && name().equals(root);
     }
 
-    /** The same backup with another map. */
+    /** Returns a copy of this root that points to a different block map. */
     Root at(Place map) {
         return new Root(backup.at(map), extension);
     }
@@ -88,9 +96,10 @@ record Root(Backup backup, Extension extension) {
     }
 
     /**
-     * Decodes an object.
+     * Decodes a root object.
      *
-     * @throws StorageException {@code CORRUPT} if it is damaged or has another key
+     * @throws StorageException {@code CORRUPT} if the object is damaged or was encrypted with a
+     *     different key
      */
     static Root decode(PackForm form, String object, byte[] bytes) {
         try (JsonParser json = JSON.createParser(form.openObject(object, bytes))) {

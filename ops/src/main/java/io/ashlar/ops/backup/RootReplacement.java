@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Gives existing backups new maps. Overwriting a root is the one write that could break a complete
- * backup: if this command lost its lock, a pruning could delete the new packs before the root
- * arrives. So each new root is first stored as a pending root, whose packs pruning keeps for as
- * long as the backup exists.
+ * Safely overwrites the roots of existing backups so that they point to new block maps. This is the
+ * only write that could break a complete backup: if this command lost its lock, another command's
+ * pruning could delete the new packs before the root is written. To prevent that, each new root is
+ * first stored under a separate name, as a pending root. Pruning keeps the packs of a pending root
+ * for as long as its backup exists.
  */
 final class RootReplacement {
     private RootReplacement() {}

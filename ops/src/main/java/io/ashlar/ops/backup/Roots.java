@@ -18,12 +18,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The backups under one volume name, as one listing of the store showed them.
+ * The result of listing and reading the roots (the objects that describe backups) under one volume
+ * name. Several volumes may have had that name.
  *
- * @param readable the backups of each volume together; the oldest volume and backup first
- * @param unreadable those whose root is damaged
- * @param listed the names of both, and of stray files that look like them
- * @param labelled whether the store has an intact {@link StoreLabel} for them
+ * @param readable the intact roots, grouped by volume; volumes and their backups are sorted oldest
+ *     first
+ * @param unreadable the backups whose root is damaged
+ * @param listed the names of all listed objects that may be roots, including damaged roots and
+ *     stray files
+ * @param labelled whether the store has an intact {@link StoreLabel} for this volume name
  */
 record Roots(
         String volume,
@@ -41,7 +44,8 @@ record Roots(
     private static final Pattern TEXT = Pattern.compile("[\\p{Print}\\s]+");
 
     /**
-     * Reads all roots. A lost or damaged label is tolerated if the key opens one of them.
+     * Reads all roots. A missing or damaged label is tolerated if at least one root can be decoded
+     * with the given key.
      *
      * @throws StorageException {@code INVALID} if the key is wrong
      */
@@ -129,8 +133,9 @@ record Roots(
     }
 
     /**
-     * A root under another name or in another volume's directory is reported as damaged, so that
-     * pruning keeps its packs. Its maps name the packs by their full path.
+     * Decodes a root. A root that was renamed, or moved to another volume's directory, is reported
+     * as damaged, so that pruning deletes no packs. A moved root is unusable because its maps refer
+     * to packs by their full path.
      */
     private static Root decode(VolumeStore store, String name, byte[] bytes) {
         Root root = Root.decode(store.form(), store.root(name), bytes);
@@ -156,8 +161,10 @@ record Roots(
     }
 
     /**
-     * Within a cluster, a later volume has a higher id. Clusters are ordered by their last backups;
-     * the time decides only among roots of earlier releases, which have no sequence number.
+     * Sorts roots by cluster, then by volume, then by age, the oldest first. Within a cluster, a
+     * later volume has a higher id. Clusters are ordered by the sequence number of their last
+     * backup. Timestamps decide only between roots of earlier releases, which have no sequence
+     * number.
      */
     private static List<Root> sorted(List<Root> roots) {
         Comparator<Root> made =
@@ -187,7 +194,10 @@ record Roots(
         return readable.stream().filter(root -> root.identity().equals(identity)).toList();
     }
 
-    /** The backups of the given cluster, or of the only one that has any. */
+    /**
+     * Returns the backups of the given cluster. If no cluster is given, all backups must be from
+     * one cluster.
+     */
     List<Root> ofCluster(Optional<String> cluster, Consumer<String> warnings) {
         Set<String> others = clusters();
         boolean found = cluster.map(others::remove).orElse(false);

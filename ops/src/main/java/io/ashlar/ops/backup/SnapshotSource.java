@@ -31,7 +31,7 @@ public final class SnapshotSource {
         }
     }
 
-    /** The range of one block status query. */
+    /** The number of bytes that one block status query covers. */
     private static final int WINDOW_BYTES = 1 << 30;
 
     private static final int WINDOWS = 8;
@@ -70,7 +70,7 @@ public final class SnapshotSource {
         return snapshot;
     }
 
-    /** {@code VOLUME@NAME}. */
+    /** The snapshot's export name, {@code VOLUME@NAME}. */
     public String name() {
         return export.name();
     }
@@ -134,9 +134,10 @@ public final class SnapshotSource {
     }
 
     /**
-     * The same for an earlier snapshot of known size. All data beyond that size counts as changed,
-     * whenever it was written: earlier releases recorded too small a size for a snapshot whose
-     * volume grew while it was planned.
+     * Reports, in order, the ranges that have changed since an earlier snapshot of size {@code
+     * earlierBytes}. All data beyond that size counts as changed, regardless of when it was
+     * written. The reason is that earlier releases recorded too small a size if the volume grew
+     * while the snapshot was being taken.
      */
     public void changes(SnapshotMark since, long earlierBytes, Consumer<Changed> use) {
         Deque<Changed> beyond = new ArrayDeque<>();

@@ -8,7 +8,10 @@ import io.ashlar.common.error.StorageException;
 import java.io.IOException;
 import java.util.Optional;
 
-/** {@code VOLUME/store.json}: the format version, and a value that identifies the key. */
+/**
+ * The content of the object {@code VOLUME/store.json} in a backup store: the format version, and a
+ * check value that identifies the encryption key.
+ */
 record StoreLabel(int format, String keyCheck) {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -11,9 +11,15 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The packs of a volume as one listing showed them, and which of them are known to be damaged. */
+/**
+ * A listing of one volume's packs in a backup store, with their sizes and which of them are known
+ * to be damaged.
+ */
 final class StoredPacks {
-    /** Other objects among the packs were not written by Ashlar, and are never deleted. */
+    /**
+     * Matches the name of a pack. Objects with other names in the pack directory were not written
+     * by Ashlar, and are never deleted.
+     */
     private static final Pattern PACK = Pattern.compile("[0-9a-f]+-[0-9a-f]{8}-(data|maps)-\\d+");
 
     private final VolumeStore store;
@@ -44,8 +50,9 @@ final class StoredPacks {
     }
 
     /**
-     * Marks the packs that this command could not read, so that later backups do not use them. That
-     * needs no lock. It only warns if the store refuses, because a read-only store can be restored.
+     * Writes a damage marker for each pack that this command could not read, so that later backups
+     * do not use those packs. It needs no lock. If the store refuses the write, it only warns,
+     * because restoring from a read-only store must work.
      */
     static void markUnreadable(VolumeStore store) {
         if (store.unreadablePacks().isEmpty()) {
@@ -69,7 +76,7 @@ final class StoredPacks {
         return store.damageMarkers() + pack.substring(store.packs().length());
     }
 
-    /** The markers of all packs but these. */
+    /** The names of the damage markers of all packs that are no longer needed. */
     List<String> markersExcept(Predicate<String> needed) {
         return marked.stream().filter(needed.negate()).map(this::marker).toList();
     }

@@ -13,8 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Exports of clusters' mapping tables in a store, as {@code _tables/CLUSTER-KEY-NUMBER}. No volume
- * can have that directory's name. Exports with different keys do not displace each other.
+ * Saves and reads exports of clusters' mapping tables in a backup store. Each export is an object
+ * named {@code _tables/CLUSTER-KEY-NUMBER}; {@code _tables} is not a valid volume name, so it
+ * cannot clash with one. The newest five exports are kept for each combination of cluster and
+ * encryption key.
  */
 final class TableExports {
     private static final String DIRECTORY = "_tables/";
@@ -32,7 +34,7 @@ final class TableExports {
         this.keyId = key.map(secret -> secret.checkValue(DIRECTORY)).orElse("plain");
     }
 
-    /** Stores an export, and deletes the oldest ones once it has been read back. */
+    /** Stores an export, reads it back to verify it, and only then deletes the oldest exports. */
     void save(ClusterId cluster, byte[] text) {
         List<Export> earlier = list(Optional.of(cluster.toString()));
         long number = earlier.isEmpty() ? 1 : earlier.getFirst().number + 1;
@@ -42,7 +44,10 @@ final class TableExports {
         earlier.stream().skip(KEPT - 1).forEach(export -> objects.delete(export.object));
     }
 
-    /** The newest export that can be read. {@code cluster} is needed if the store has several. */
+    /**
+     * Returns the newest export that can be read. {@code cluster} is required if the store has
+     * exports of several clusters.
+     */
     byte[] newest(Optional<String> cluster, Consumer<String> warnings) {
         List<Export> exports = list(cluster);
         List<String> clusters = exports.stream().map(Export::cluster).distinct().sorted().toList();
@@ -66,7 +71,7 @@ final class TableExports {
                 "the store has no readable export of the mapping tables for this key: only scheduled backups store one");
     }
 
-    /** The newest first. */
+    /** Lists the exports that were written with this key, the newest first. */
     private List<Export> list(Optional<String> cluster) {
         Pattern name = Pattern.compile(DIRECTORY + "(.+)-" + keyId + "-(\\d{1,18})");
         return objects.list(DIRECTORY).stream()

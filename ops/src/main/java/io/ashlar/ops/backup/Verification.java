@@ -13,10 +13,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Reads everything that some backups of one volume consist of; what they share, once. One thread.
+ * Verifies backups of one volume by reading all their data and block maps. Data that several
+ * backups share is read only once. One thread calls it.
  */
 final class Verification {
-    /** So many findings are named for each backup. */
+    /** The maximum number of problems reported for each backup. */
     private static final int MAX_FINDINGS = 20;
 
     /** The backups that use a chunk, and how many blocks they expect in it. */
@@ -37,12 +38,18 @@ final class Verification {
         this.maxVersions = maxVersions;
     }
 
-    /** What is damaged or missing of a backup: empty if it can be restored. */
+    /**
+     * Verifies one backup, and describes its damaged or missing objects. The list is empty if the
+     * backup can be restored.
+     */
     List<String> run(Backup backup) {
         return run(List.of(backup)).getFirst().damage();
     }
 
-    /** The results in the same order. It throws if the store as a whole fails. */
+    /**
+     * Verifies backups, and returns their results in the same order. It throws if the store as a
+     * whole fails.
+     */
     List<Backups.Checked> run(List<Backup> backups) {
         Findings findings = new Findings(backups.size());
         try (PackReader reader = new PackReader(store)) {
@@ -82,7 +89,10 @@ final class Verification {
         }
     }
 
-    /** Collects the chunks of all versions of a part, and then reads them. */
+    /**
+     * Collects the data chunks that any of the backups uses in one 128 MiB part of the volume, and
+     * then reads each chunk once.
+     */
     private static final class Parts implements LeafVersions.Visitor {
         private final PackReader reader;
         private final Findings findings;

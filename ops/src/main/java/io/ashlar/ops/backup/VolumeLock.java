@@ -15,24 +15,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Lets one command at a time change the backups of a volume, without conditional writes. A command
- * writes an object of its own and then lists: of two commands, at least one sees the other.
+ * A lock in the backup store that lets only one command at a time change the backups of a volume.
+ * It needs no conditional writes: each command writes a lock object with a unique name, and then
+ * lists all lock objects. If two commands do that concurrently, at least one of them sees the
+ * other's object and backs off.
  *
- * <p>A lock that has expired, or whose {@link LockOwner} was replaced, is taken over by deleting
- * its object. Its holder may still be running. It never writes that object again, so a successful
- * {@link #check} proves that no other command has had the lock since it was taken. Safety rests on
- * that alone; clocks decide only how long a command waits.
+ * <p>If a lock has expired, or its {@link LockOwner} was replaced, another command takes it over by
+ * deleting its object. The old holder may still be running, but it never writes that object again.
+ * A successful {@link #check} therefore proves that no other command has held the lock since it was
+ * taken. Safety depends only on this check; clocks decide only how long a command waits.
  *
- * <p>The holder shows that it is alive by rewriting the heartbeat object, {@code VOLUME/lock}.
- * Earlier releases use that object as their lock, so they are excluded, too. All these objects are
- * empty, so that a full store can be locked.
+ * <p>The holder shows that it is alive by periodically rewriting the heartbeat object, {@code
+ * VOLUME/lock}. Earlier releases use that object as their lock, so they are locked out, too. The
+ * lock and heartbeat objects are empty, so that even a full store can be locked.
  */
 final class VolumeLock implements AutoCloseable {
     private static final Duration EXPIRY = Duration.ofMinutes(15);
     private static final Duration HEARTBEAT = Duration.ofMinutes(2);
     private static final Duration MAX_CLOCK_SKEW = Duration.ofDays(1);
 
-    /** Locks that were written this close together may belong to commands that both still try. */
+    /**
+     * If two lock objects were written within this time, both commands may still be trying to
+     * acquire the lock.
+     */
     private static final Duration SIMULTANEOUS = Duration.ofSeconds(5);
 
     private static final Duration POLL = Duration.ofMillis(200);
@@ -131,7 +136,10 @@ final class VolumeLock implements AutoCloseable {
         }
     }
 
-    /** The heartbeat object is not empty if it is the lock of an earlier release. */
+    /**
+     * Whether an object is another command's lock. An earlier release locks by writing content to
+     * the heartbeat object, so that object counts as a lock if it is not empty.
+     */
     private boolean isOtherLock(ObjectStore.Entry entry) {
         return entry.name().equals(heartbeat)
                 ? entry.bytes() > 0
@@ -144,7 +152,10 @@ final class VolumeLock implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** A lock from the future was written before the store's clock was corrected. */
+    /**
+     * Whether another command's lock is still valid. A lock dated far in the future is ignored,
+     * because it was written before the store's clock was corrected.
+     */
     private boolean isHeld(ObjectStore.Entry lock, List<ObjectStore.Entry> listed, Instant now) {
         Instant expiry = expiry(lock, listed);
         return expiry.isAfter(now)
@@ -160,7 +171,8 @@ final class VolumeLock implements AutoCloseable {
     }
 
     /**
-     * Of two commands that start together, the one with the lower name waits for the other to fail.
+     * Whether this command wins against one that started at the same time. The command whose lock
+     * name sorts first wins: it keeps polling while the other gives up.
      */
     private boolean winsTie(ObjectStore.Entry other, Instant now) {
         return own.compareTo(other.name()) < 0
@@ -179,7 +191,11 @@ final class VolumeLock implements AutoCloseable {
         }
     }
 
-    /** An earlier release takes over by filling the heartbeat object, and deletes it at its end. */
+    /**
+     * Whether this command still holds the lock. The heartbeat object must also exist and be empty,
+     * because an earlier release takes over by writing content to that object, and deletes it when
+     * it finishes.
+     */
     private boolean isOwn() {
         return store.readIfPresent(own).isPresent()
                 && store.readIfPresent(heartbeat).filter(bytes -> bytes.length == 0).isPresent();
@@ -199,7 +215,10 @@ final class VolumeLock implements AutoCloseable {
         }
     }
 
-    /** Does not fail: the command's result stands, and a lock that remains expires. */
+    /**
+     * Releases the lock. A failure is not thrown, because the command's result is still valid and a
+     * leftover lock expires.
+     */
     @Override
     public void close() {
         ended.close();

@@ -13,11 +13,15 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * One command's access to the objects of one volume: their names, and the frames in packs. It
- * remembers the packs that it could not read. Thread-safe.
+ * Gives one command access to the objects of one volume in a backup store. It builds the objects'
+ * names, reads and decodes frames from packs, and remembers the packs that it could not read.
+ * Thread-safe.
  */
 final class VolumeStore {
-    /** As for volumes and snapshots. Such a name cannot lead to another directory. */
+    /**
+     * Matches a valid name, by the same rule as for volumes and snapshots. Such a name cannot be
+     * used for path traversal.
+     */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,126}");
 
     private static final int CACHED_HEADERS = 4096;
@@ -145,7 +149,7 @@ final class VolumeStore {
         return BackupMap.read(frame(backup.map()));
     }
 
-    /** Empty if the map is damaged or missing. */
+    /** Reads a backup's block map; empty if the map is damaged or missing. */
     Optional<BackupMap> mapIfReadable(Backup backup) {
         return unlessDamaged(() -> map(backup));
     }
@@ -154,7 +158,10 @@ final class VolumeStore {
         return unlessDamaged(() -> leaf(place));
     }
 
-    /** Empty if the read fails because of damage. A failure of the whole store is thrown. */
+    /**
+     * Runs a read, and returns empty if the object is damaged or missing. A failure of the whole
+     * store is thrown.
+     */
     static <T> Optional<T> unlessDamaged(Supplier<T> read) {
         try {
             return Optional.of(read.get());

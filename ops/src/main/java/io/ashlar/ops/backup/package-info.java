@@ -1,11 +1,18 @@
 /**
- * Backups of snapshots in a store outside the cluster. {@code ops/docs/internals/backup-store.md}
- * describes the format and the locking.
+ * Backs up snapshots to a store outside the cluster, and restores them. {@code
+ * ops/docs/internals/backup-store.md} describes the format and the locking. The main terms are:
  *
- * <p>{@link io.ashlar.ops.backup.Backups} is the entry point. It has one class behind each command:
- * {@code BackupCreation}, {@code Restoration}, {@code Verification}, {@code Pruning} and {@code
- * Repair}. {@link io.ashlar.ops.backup.SnapshotSource} reads from the cluster what has changed, and
- * {@code VolumeStore} names and reads the objects of one volume.
+ * <ul>
+ *   <li>A chunk is a group of up to 64 blocks that are compressed together.
+ *   <li>A part is a 128 MiB range of a volume, and a leaf is the block map of one part.
+ *   <li>A frame is a stored chunk or map, and a pack is an object that holds many frames.
+ *   <li>A root is the object that describes a backup and points to its top-level map.
+ * </ul>
+ *
+ * <p>{@link io.ashlar.ops.backup.Backups} is the entry point. It delegates each command to one
+ * class: {@code BackupCreation}, {@code Restoration}, {@code Verification}, {@code Pruning} or
+ * {@code Repair}. {@link io.ashlar.ops.backup.SnapshotSource} reads the changed blocks from the
+ * cluster, and {@code VolumeStore} names and reads the objects of one volume.
  */
 @NullMarked
 package io.ashlar.ops.backup;

@@ -18,8 +18,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The last step of an AOT training run: starts each daemon through its command line, scrapes its
- * metrics and stops it. A failure is only reported, because it just makes later starts slower.
+ * Runs each daemon briefly, so that the JVM records its classes in the ahead-of-time (AOT) cache.
+ * This is the last step of {@code ashlar train}. It starts each daemon through its command line,
+ * scrapes its metrics and stops it. A failure is reported but is not fatal, because it only makes
+ * later starts slower.
  */
 final class AotDaemonTraining {
     private static final String LOOPBACK = "127.0.0.1:";

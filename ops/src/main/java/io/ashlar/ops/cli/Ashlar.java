@@ -139,8 +139,8 @@ public final class Ashlar {
     }
 
     /**
-     * Rejects arguments that the JVM could not decode. It replaces such bytes, so a path would name
-     * a different file.
+     * Rejects arguments that the JVM could not decode. The JVM replaces undecodable bytes with
+     * U+FFFD, so such a path would name a different file.
      */
     private static void requireDecoded(String... args) {
         for (String argument : args) {

@@ -317,8 +317,8 @@ final class BackupCommands {
     }
 
     /**
-     * Returns the cluster's id, or empty if no cluster is configured or reachable. Pruning works
-     * without one.
+     * Returns the cluster's id, or empty if no cluster is configured or reachable. That is not an
+     * error, because pruning also works without a cluster.
      */
     private Optional<String> reachableCluster() {
         try {

@@ -174,7 +174,8 @@ final class ConfigCommands {
 
     /**
      * Returns a command's options in declaration order, followed by the global options sorted by
-     * name. Those are declared on methods, whose order reflection does not preserve.
+     * name. The global options are sorted because they are declared on methods, and reflection does
+     * not preserve the order of methods.
      */
     static List<OptionSpec> inOrder(CommandSpec command) {
         return command.options().stream()

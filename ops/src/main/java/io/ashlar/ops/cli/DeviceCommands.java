@@ -69,7 +69,7 @@ final class DeviceCommands {
                         .filter(row ->
                                 row.path().equals(device) || row.id().toString().equals(device))
                         .toList();
-        // Prefer failed devices, because a replacement has the same path.
+        // Prefer a failed device, because its replacement has the same path.
         List<DeviceRow> failed =
                 named.stream().filter(row -> row.state() == DeviceState.FAILED).toList();
         List<DeviceRow> removed = failed.isEmpty() ? named : failed;

@@ -53,7 +53,10 @@ final class ExplainCommand implements Callable<Integer> {
         this.session = session;
     }
 
-    /** If the metadata group is unavailable, this prints the diagnosis of that and returns 1. */
+    /**
+     * Runs the command. If the metadata group is unavailable, it prints a diagnosis of the group
+     * and returns 1.
+     */
     @Override
     public Integer call() {
         PeerSurvey survey = session.survey();
@@ -130,7 +133,10 @@ final class ExplainCommand implements Callable<Integer> {
         return Answers.volumePages(metadata).all(false).volumes();
     }
 
-    /** A volume that was deleted meanwhile is left out. */
+    /**
+     * Reads the details of the given volumes, omitting any that were deleted since they were
+     * listed.
+     */
     private static List<VolumeView> views(MetadataClient metadata, List<VolumeRow> rows) {
         List<VolumeView> views = new ArrayList<>();
         for (VolumeRow row : rows) {

@@ -111,7 +111,8 @@ final class MetadataCommand implements Runnable {
     }
 
     /**
-     * The daemon's options cannot be marked as required, because the subcommands do not take them.
+     * Returns the error for a missing daemon option. Picocli cannot enforce these options, because
+     * the subcommands must work without them.
      */
     private static StorageException missing(String option) {
         return new StorageException(ErrorCode.INVALID, "a metadata peer needs " + option);

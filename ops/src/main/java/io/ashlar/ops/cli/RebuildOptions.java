@@ -8,7 +8,8 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 
 /**
- * The options with which an operator answers the open questions of {@code ashlar metadata rebuild}.
+ * The options of {@code ashlar metadata rebuild} with which an operator decides the cases that the
+ * devices' contents leave uncertain.
  */
 final class RebuildOptions {
 

@@ -17,7 +17,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ashlar backup schedule}, {@code schedules}, {@code unschedule} and {@code run}. */
+/**
+ * The subcommands of {@code ashlar backup} that manage scheduled backups: {@code schedule}, {@code
+ * schedules}, {@code unschedule} and {@code run}.
+ */
 final class ScheduledBackupCommands {
     private ScheduledBackupCommands() {}
 
@@ -108,7 +111,7 @@ final class ScheduledBackupCommands {
         }
     }
 
-    /** Selects existing schedules. */
+    /** The arguments and options that select existing schedules. */
     static final class Selection {
         @Parameters(arity = "1..*", split = ",", paramLabel = "VOLUME")
         private List<String> volumes = new ArrayList<>();

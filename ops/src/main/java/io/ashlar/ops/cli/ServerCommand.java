@@ -271,7 +271,8 @@ final class ServerCommand implements Runnable {
     }
 
     /**
-     * The daemon's options cannot be marked as required, because the subcommands do not take them.
+     * Returns the error for a missing daemon option. Picocli cannot enforce these options, because
+     * the subcommands must work without them.
      */
     private static StorageException missing(String option) {
         return new StorageException(ErrorCode.INVALID, "a server needs " + option);
@@ -295,8 +296,8 @@ final class ServerCommand implements Runnable {
     }
 
     /**
-     * Returns the problems that block a drain. A failed query returns none, because the drain has
-     * started anyway.
+     * Returns the problems that block a drain. If the query fails, it returns an empty list instead
+     * of failing the command, because the drain has already started.
      */
     private List<Problem> stuck(String server) {
         try {

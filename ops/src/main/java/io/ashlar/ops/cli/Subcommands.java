@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /**
- * Builds only the subcommands that an invocation needs. Building picocli's model of all of them
- * takes a third of a second.
+ * Builds picocli's model for only the subcommands that the given arguments need. That shortens
+ * start-up, because building the model of all subcommands takes a third of a second.
  */
 final class Subcommands {
     /** The global options that take a value. */
@@ -29,7 +29,10 @@ final class Subcommands {
 
     private Subcommands() {}
 
-    /** Returns the subcommand that the arguments name or, if that is unclear, all in help order. */
+    /**
+     * Returns the subcommand that the arguments name. If that is unclear, it returns all
+     * subcommands, in the order of the help text.
+     */
     static List<Object> neededFor(
             String[] arguments,
             Session session,
@@ -91,8 +94,8 @@ final class Subcommands {
     }
 
     /**
-     * Returns whether the arguments from {@code first} on are only options with values, at least
-     * one.
+     * Returns whether the arguments from {@code first} on consist of one or more options with
+     * values, and nothing else.
      */
     private static boolean onlyValuesFrom(int first, String[] arguments) {
         int at = first;

@@ -30,9 +30,10 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 
 /**
- * {@code ashlar train}: exercises a cluster so that the JVM records the loaded and linked classes
- * in an AOT cache (JEP 514). With the cache, a metadata peer starts in half the time, and a
- * server's first takeover, which stalls clients, loads no classes from jars.
+ * {@code ashlar train}: exercises a temporary cluster so that the JVM records the loaded and linked
+ * classes in an ahead-of-time (AOT) cache (JEP 514). With the cache, a metadata peer starts in half
+ * the time. A server's first takeover of a volume also stalls clients for less time, because it
+ * loads no classes from jars.
  */
 @Command(
         name = "train",
@@ -97,8 +98,8 @@ final class TrainCommand implements Runnable {
     }
 
     /**
-     * Runs I/O both at the coordinator and forwarded, while the volume is handed from server to
-     * server.
+     * Runs I/O through the coordinator and through a forwarding server, while the volume is handed
+     * over from server to server.
      */
     private void serve(EmbeddedCluster cluster) {
         try (PlainClient first = PlainClient.attach(cluster.nbd().getFirst(), VOLUME);
@@ -112,8 +113,8 @@ final class TrainCommand implements Runnable {
     }
 
     /**
-     * Tolerates a failed handover. On a slow machine the volume may move to another server, which
-     * trains the same code.
+     * Hands the volume over, and only logs a failure. On a slow machine the volume may move to a
+     * different server than requested, which exercises the same code.
      */
     private void handOver(ServerId to) {
         try {

@@ -38,7 +38,10 @@ public final class Console implements AutoCloseable {
                     "dom.js", "text/javascript; charset=utf-8",
                     "icon.svg", "image/svg+xml");
 
-    /** Headers of every response. Only the page's own scripts may run, whatever a name contains. */
+    /**
+     * The headers of every response. They allow only the page's own scripts to run, even if a
+     * displayed name contains HTML.
+     */
     private static final Map<String, String> COMMON_HEADERS =
             Map.of(
                     "Content-Security-Policy",

@@ -11,9 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Checks that a disk is blank before it is formatted. That {@code blkid} finds no signature is not
- * enough: it also finds none on an unreadable disk, or on one that a database uses in its own
- * format.
+ * Checks that a disk is blank before it is formatted. It is not enough that {@code blkid} finds no
+ * signature: it also finds none on an unreadable disk, or on a raw disk that holds a database.
  */
 final class BlankCheck {
 

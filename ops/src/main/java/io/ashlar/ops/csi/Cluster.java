@@ -59,7 +59,10 @@ public interface Cluster {
      */
     void awaitServed(String volume, String export);
 
-    /** Waits until the volume's coordinator knows the current publications, or is gone. */
+    /**
+     * Waits until the volume's coordinator has learned which nodes the volume is published to, or
+     * until there is no coordinator.
+     */
     void awaitHeard(String volume);
 
     /** The NBD addresses for a volume, in order of preference. */

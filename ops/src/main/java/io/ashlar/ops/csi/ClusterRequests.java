@@ -5,7 +5,10 @@ import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.api.Query;
 import io.ashlar.ops.action.MetadataRequests;
 
-/** Lets the actions send their metadata requests through the driver's {@link Cluster}. */
+/**
+ * An adapter that lets the shared operations in {@code io.ashlar.ops.action} send their metadata
+ * requests through the CSI driver's {@link Cluster}.
+ */
 record ClusterRequests(Cluster cluster) implements MetadataRequests {
 
     @Override

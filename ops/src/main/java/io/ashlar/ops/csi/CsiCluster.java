@@ -18,7 +18,10 @@ import io.ashlar.ops.attach.Attachment;
 import java.time.Duration;
 import java.util.List;
 
-/** Implements the driver's {@link Cluster} with a metadata client and the shared actions. */
+/**
+ * Implements the CSI driver's {@link Cluster} with a metadata client and the shared operations in
+ * {@code io.ashlar.ops.action}.
+ */
 @Internal
 public final class CsiCluster implements Cluster {
 

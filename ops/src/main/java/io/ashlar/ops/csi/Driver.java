@@ -33,8 +33,9 @@ public final class Driver implements AutoCloseable {
      * The options of the Node service.
      *
      * @param name the node's name, unique in the cluster
-     * @param zone the node's zone; if empty, the zone of the server with the same name
-     * @param way how volumes are attached
+     * @param zone the node's zone; if empty, the zone of the storage server that has the same name
+     *     as the node
+     * @param way the method of attaching volumes
      * @param mostVolumes the maximum number of attached volumes; 0 for no limit
      * @param notes the directory that records which volumes are attached through FUSE
      */
@@ -57,7 +58,7 @@ public final class Driver implements AutoCloseable {
     /**
      * Starts the driver, which serves until it is closed.
      *
-     * @param keys wrap the keys of new encrypted volumes
+     * @param keys the master keys that wrap the keys of new encrypted volumes
      * @param topology whether to report zones to Kubernetes
      */
     public static Driver start(

@@ -185,7 +185,9 @@ final class FuseDisks implements Disks {
         }
     }
 
-    /** Guards against reuse of the process id. */
+    /**
+     * Whether a process is this volume's daemon. The check guards against reuse of the process id.
+     */
     private static boolean isDaemonOf(ProcessHandle process, Path stateDir) {
         try {
             return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"))

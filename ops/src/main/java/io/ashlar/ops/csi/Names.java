@@ -8,9 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
- * Maps the caller's names to valid Ashlar names, which also serve as CSI ids. A name has at most 63
- * characters, so {@code VOLUME@SNAPSHOT} fits CSI's limit of 128 bytes. The names that Kubernetes
- * generates are valid and stay unchanged; invalid names are hashed.
+ * Maps the volume and snapshot names in CSI requests to valid Ashlar names, which also serve as CSI
+ * ids. The names that Kubernetes generates are valid and stay unchanged; invalid names are hashed.
+ * A mapped name has at most 63 characters, so that {@code VOLUME@SNAPSHOT} fits CSI's limit of 128
+ * bytes.
  */
 final class Names {
 
@@ -30,7 +31,7 @@ final class Names {
         return OF_SOURCE + digest(clone);
     }
 
-    /** Whether this is such a temporary snapshot. */
+    /** Whether a snapshot is a temporary one that was taken to clone a volume. */
     static boolean isOfSource(SnapshotName name) {
         return name.snapshot().startsWith(OF_SOURCE);
     }

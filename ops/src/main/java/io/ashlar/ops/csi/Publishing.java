@@ -13,8 +13,9 @@ import io.ashlar.ops.csi.message.ControllerCalls.Unpublish;
 import java.util.Map;
 
 /**
- * The Controller calls that grant and revoke a node's access to a volume. A publish call returns
- * only when a server serves the new publication, so any previous user is fenced by then.
+ * Implements the CSI Controller calls that grant and revoke a node's access to a volume. A publish
+ * call returns only once a storage server accepts the node's new export name. By then, any node
+ * that has lost its access is fenced.
  */
 final class Publishing {
 

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * CSI topology, which keeps pods in the zones that have servers. Any server can serve any volume,
- * so a volume's topology stays valid when its mirrors move.
+ * Reports zones as CSI topology, so that Kubernetes schedules pods in zones that have storage
+ * servers. Any server can serve any volume, so a volume's topology stays valid when its mirrors
+ * move.
  *
  * @param enabled whether topology is reported to Kubernetes; if so, Kubernetes provisions nothing
  *     until nodes have reported their zones

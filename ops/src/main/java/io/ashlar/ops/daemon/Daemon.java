@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life cycle of a daemon after start-up: it announces readiness, waits for a termination
- * signal, and shuts down.
+ * Runs a daemon's life cycle after start-up: it announces that the daemon is ready, waits for a
+ * termination signal, and shuts the daemon down.
  */
 public final class Daemon {
 
@@ -34,7 +34,10 @@ public final class Daemon {
         serve(name, readyFile, part, () -> {});
     }
 
-    /** Also runs {@code afterwards} after the announcement, for work that must not delay it. */
+    /**
+     * Like the public {@code serve}, but also runs {@code afterwards} once readiness is announced.
+     * That is for work that must not delay the announcement.
+     */
     static void serve(
             String name, Optional<Path> readyFile, AutoCloseable part, Runnable afterwards) {
         CountDownLatch closed = new CountDownLatch(1);

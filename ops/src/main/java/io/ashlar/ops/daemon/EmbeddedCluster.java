@@ -28,7 +28,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** The number of metadata peers, and also of servers. */
     public static final int MEMBERS = 3;
 
-    /** Ports are base + 1.., base + 101.. and base + 201.., as in ops/local-cluster. */
+    /**
+     * The offset of the servers' inter-server ports from the base port. Metadata peers listen from
+     * base + 1, servers from base + 101, and NBD from base + 201, as in ops/local-cluster.
+     */
     private static final int PEER_PORTS = 100;
 
     private static final int NBD_PORTS = 200;

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reloads a daemon's files on SIGHUP. Files are reloaded independently: an invalid file keeps its
- * previous content in use, and does not affect the others.
+ * Reloads a daemon's files, such as certificates and keys, on SIGHUP. Each file is reloaded
+ * independently: if one is invalid, its previous content stays in use, and the others are still
+ * reloaded.
  */
 public final class HangupSignal {
 

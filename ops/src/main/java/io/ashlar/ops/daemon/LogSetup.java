@@ -49,7 +49,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         limited.start();
         root.addAppender(limited);
         logs.getLogger("org.apache.ratis").setLevel(level("ashlar.log.ratis"));
-        // It warns, in several lines, of every garbage collection or delay above 300 ms.
+        // Ratis' pause monitor logs a multi-line warning for every garbage collection or delay
+        // above 300 ms.
         logs.getLogger("org.apache.ratis.util.JvmPauseMonitor")
                 .setLevel(level("ashlar.log.ratis.calls"));
         for (String name : RATIS_CALLS) {
@@ -58,7 +59,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Applies the file; false if it is missing. Logback would then log everything to stdout. */
+    /**
+     * Applies Logback's configuration file, and returns false if the file is missing. The caller
+     * must then configure logging, or Logback would log everything to stdout.
+     */
     private static boolean readsFile(LoggerContext logs) {
         DefaultJoranConfigurator file = new DefaultJoranConfigurator();
         file.setContext(logs);

@@ -7,7 +7,9 @@ import io.ashlar.metadata.raft.MetadataPeer;
 import io.ashlar.metadata.raft.PeerConfig;
 import io.ashlar.metadata.raft.SharedRegistries;
 
-/** A metadata peer together with its metrics and those of Ratis. At most one runs per process. */
+/**
+ * Runs a metadata peer, and collects its metrics and those of Ratis. At most one runs per process.
+ */
 public final class MetadataProcess implements AutoCloseable {
 
     private final Metrics metrics;

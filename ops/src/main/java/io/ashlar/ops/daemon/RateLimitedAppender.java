@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Passes lines through {@link RepeatedLines} to another appender. A timer runs only while counts of
- * suppressed lines remain to be written. Thread-safe.
+ * A Logback appender that rate-limits log lines with {@link RepeatedLines}, and forwards the rest
+ * to another appender. A timer writes the counts of suppressed lines, and runs only while such
+ * counts are pending. Thread-safe.
  */
 final class RateLimitedAppender extends AppenderBase<ILoggingEvent> {
 

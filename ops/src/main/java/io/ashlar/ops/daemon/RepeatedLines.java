@@ -12,12 +12,14 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Rate-limits log lines. Of similar lines, the first few in a minute pass; at the end of that
- * minute one line gives the number of the others, and the last of them. Debug lines always pass.
- * Not thread-safe; time is passed in, as nanoseconds of any monotonic clock.
+ * Rate-limits similar log lines. The first few similar lines in a minute are written, and the rest
+ * are suppressed. At the end of that minute, one summary line gives the number of suppressed lines
+ * and repeats the last one. Debug lines are never suppressed. Not thread-safe; the caller passes in
+ * the time, as nanoseconds of any monotonic clock.
  *
- * <p>Lines are similar if they differ only in words with digits: ids, addresses and counts. Our own
- * INFO lines record what happened to each volume, so they are similar only if they are equal.
+ * <p>Two lines are similar if they differ only in words that contain digits, such as ids, addresses
+ * and counts. Ashlar's own INFO lines are an exception: they record what happened to each volume,
+ * so they are similar only if they are equal.
  */
 final class RepeatedLines {
 
@@ -45,7 +47,7 @@ final class RepeatedLines {
         }
     }
 
-    /** The oldest first. */
+    /** The current one-minute window of each kind of line, the oldest first. */
     private final SequencedMap<Kind, Window> windows = new LinkedHashMap<>();
 
     private final Consumer<ILoggingEvent> out;
@@ -110,7 +112,8 @@ final class RepeatedLines {
                 failure.isEmpty()
                         && line.getLevel().equals(Level.INFO)
                         && line.getLoggerName().startsWith("io.ashlar.");
-        // With a stack trace the arguments do not count: one bug may hit every volume.
+        // For lines with a stack trace, ignore the arguments, because one bug may log the same
+        // failure for every volume.
         String text = shortened(failure.isEmpty() ? line.getFormattedMessage() : line.getMessage());
         return new Kind(
                 line.getLoggerName(),

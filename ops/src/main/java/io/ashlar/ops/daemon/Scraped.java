@@ -12,8 +12,8 @@ import java.util.ServiceLoader;
 import javax.management.MBeanServerFactory;
 
 /**
- * A daemon's metrics endpoint. Metrics are always exported through JMX, and are also served to
- * Prometheus if an address is given.
+ * Exposes a daemon's metrics. They are always exported through JMX, and are also served to
+ * Prometheus over HTTP if an address is given.
  */
 public final class Scraped {
     private final Optional<HostPort> address;
@@ -21,7 +21,10 @@ public final class Scraped {
     /** Whether a Java agent has already started JMX. */
     private final boolean watched = !MBeanServerFactory.findMBeanServer(null).isEmpty();
 
-    /** Must be called before the daemon starts. It does not listen yet. */
+    /**
+     * Creates the endpoint without listening yet. It must be created before the daemon starts, to
+     * detect whether a Java agent has started JMX.
+     */
     public Scraped(Optional<HostPort> address) {
         this.address = address;
     }

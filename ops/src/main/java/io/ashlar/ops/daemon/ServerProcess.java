@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A storage server together with its metadata client and metrics, which this class owns. */
+/**
+ * Runs a storage server. It creates the server's metadata client and metrics, and closes them with
+ * the server.
+ */
 public final class ServerProcess implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
@@ -65,7 +68,8 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Retries with backoff, because a group that was rolled back rejects the server immediately.
+     * Starts the server, and retries while the metadata group is unavailable. The retries need a
+     * backoff, because a group that was rolled back rejects each attempt immediately.
      */
     static <T> T startWhenTheGroupServes(String name, Supplier<T> start, Consumer<Duration> pause) {
         Backoff backoff = new Backoff(FIRST_RETRY, LONGEST_RETRY);

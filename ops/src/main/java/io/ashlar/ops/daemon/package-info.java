@@ -1,6 +1,7 @@
 /**
- * The composition root of the daemons. It assembles a process from the cluster's components,
- * announces readiness, configures logging, and closes the components in order on shutdown.
+ * Starts and stops the daemon processes. This package assembles a process from the cluster's
+ * components, configures logging, announces readiness, and closes the components in order on
+ * shutdown.
  */
 @NullMarked
 package io.ashlar.ops.daemon;

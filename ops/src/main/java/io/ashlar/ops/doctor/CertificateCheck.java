@@ -17,7 +17,7 @@ import java.util.List;
 /** Warns of TLS certificates that have expired or expire within 30 days. */
 public final class CertificateCheck {
 
-    /** Leaves enough time to have new certificates signed. */
+    /** How long before expiry to warn. It leaves enough time to have new certificates signed. */
     private static final Duration SOON = Duration.ofDays(30);
 
     private CertificateCheck() {}

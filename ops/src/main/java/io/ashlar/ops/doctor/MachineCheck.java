@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 /** Checks this machine: the daemons' limits on open files, and clock synchronization. */
 public final class MachineCheck {
 
-    /** A server opens a file per log segment, and a socket per client and remote server. */
+    /**
+     * The lowest acceptable limit on open files. A server opens a file per log segment, and a
+     * socket per client and remote server.
+     */
     private static final long MIN_OPEN_FILES = 4096;
 
     private static final Pattern FILES = Pattern.compile("Max open files\\s+(\\d+)");

@@ -31,6 +31,6 @@ sealed interface Cause {
     /** The volume is encrypted, and no server has its master key. */
     record Locked(MasterId master) implements Cause {}
 
-    /** No server can take a missing mirror. */
+    /** The extent needs another mirror, but no server is able to host it. */
     record NoPlace() implements Cause {}
 }

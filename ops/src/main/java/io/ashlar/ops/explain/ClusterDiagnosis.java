@@ -104,7 +104,8 @@ public final class ClusterDiagnosis {
                     only(server, asked, server + " was rolled back to an older state");
             case Cause.Leaving(ServerId server) ->
                     only(server, asked, "mirrors are moving off " + server);
-            // These have findings of their own; a full device also affects healthy volumes.
+            // These causes are reported separately. A full device, for example, also affects
+            // healthy volumes.
             case Cause.NoPlace(), Cause.DeviceFull(_, _), Cause.Locked(_) -> Optional.empty();
         };
     }

@@ -23,10 +23,11 @@ import java.util.OptionalLong;
 /**
  * The state of servers and devices that a diagnosis is based on.
  *
- * @param usage the mirrors and bytes placed on each device
- * @param problems problems that the metadata leader knows of and that are not in the tables
+ * @param usage the number of mirrors and the bytes placed on each device
+ * @param problems problems that the metadata leader has observed but that are not stored in the
+ *     mapping tables
  * @param reports the latest heartbeat reports of live servers
- * @param history recent cluster events, used to date findings
+ * @param history recent cluster events, used to find out when a problem began
  */
 public record ClusterTables(
         Map<ServerId, ServerRow> servers,

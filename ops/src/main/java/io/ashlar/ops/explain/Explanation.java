@@ -6,9 +6,9 @@ import java.util.List;
 /**
  * The diagnosis of one subject, such as a volume, a server or the metadata group.
  *
- * @param subject for example {@code volume db}
+ * @param subject the name of the subject, for example {@code volume db}
  * @param urgency the urgency of the worst finding
- * @param findings the most urgent first; empty if the subject is healthy
+ * @param findings the problems found, the most urgent first; empty if the subject is healthy
  * @param outlook the effect that one more failure would have
  */
 public record Explanation(String subject, Urgency urgency, List<Finding> findings, String outlook) {

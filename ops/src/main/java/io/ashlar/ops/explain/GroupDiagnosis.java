@@ -12,7 +12,10 @@ import java.util.Set;
 /** Diagnoses the metadata group from the states that its peers report. */
 public final class GroupDiagnosis {
 
-    /** The roles that count towards the quorum. A peer that has not answered yet is assumed to. */
+    /**
+     * The roles that count towards the quorum. A peer that has not answered the probe yet is
+     * assumed to count.
+     */
     private static final Set<PeerState.Role> PARTICIPATING =
             EnumSet.of(PeerState.Role.LEADER, PeerState.Role.FOLLOWER, PeerState.Role.BUSY);
 

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Polls the states of the metadata peers, at most every four seconds and without blocking. The
- * previous result is returned until all peers have answered or the poll has timed out. Not
- * thread-safe.
+ * Polls the states of the metadata peers, at most every four seconds and without blocking the
+ * caller. While a poll is in progress, callers get the previous poll's result. A poll ends when all
+ * peers have answered or it times out. Not thread-safe.
  */
 public final class GroupWatch {
 

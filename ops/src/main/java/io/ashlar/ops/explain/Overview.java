@@ -76,7 +76,10 @@ public record Overview(
                 : History.NONE;
     }
 
-    /** The degraded volumes, fewest reachable mirrors first; all if the group reports no health. */
+    /**
+     * Returns the degraded volumes, those with the fewest reachable mirrors first. If the metadata
+     * group reports no health, it returns all volumes.
+     */
     private static List<VolumeRow> degraded(Answer.Volumes volumes) {
         if (volumes.health().isEmpty()) {
             return volumes.volumes();

@@ -30,7 +30,10 @@ record Progress(long leftBytes, long copiedBytes) {
         return new Progress(left, copied);
     }
 
-    /** A sentence with the remaining bytes and time, after a space; empty if nothing remains. */
+    /**
+     * Formats the remaining bytes and time as a sentence with a leading space; empty if nothing
+     * remains to copy.
+     */
     String sentence() {
         if (leftBytes == 0) {
             return "";

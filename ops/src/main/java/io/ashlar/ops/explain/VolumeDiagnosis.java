@@ -77,7 +77,8 @@ public final class VolumeDiagnosis {
         fewest = Math.min(fewest, usable);
         Urgency urgency = urgency(usable, wanted);
         for (MirrorId mirror : extent.mirrors()) {
-            // Blocked I/O waits only for in-sync mirrors, which have all acknowledged writes.
+            // If I/O is blocked, only an in-sync mirror can unblock it, because only those have all
+            // acknowledged writes. The other mirrors are less urgent.
             boolean awaited = usable > 0 || extent.inSync().contains(mirror);
             cause(extent, mirror)
                     .ifPresent(cause ->

@@ -6,19 +6,20 @@ import java.util.List;
 /**
  * A list of backups, grouped by volume and oldest first.
  *
- * @param damaged the backups whose roots cannot be read
+ * @param damaged the backups whose description in the store cannot be read
  */
 public record BackupsReport(List<Backup> backups, List<BackupCheckReport.Checked> damaged)
         implements Report {
     /**
      * One backup.
      *
-     * @param at when its snapshot was taken
+     * @param at the time when its snapshot was taken
      * @param size the size of the volume in bytes
      * @param data the number of non-zero bytes
-     * @param sent the bytes stored for this backup; the rest is shared with earlier ones
+     * @param sent the number of bytes that this backup added to the store; its other data is shared
+     *     with earlier backups
      * @param cluster the id of the volume's cluster
-     * @param volumeId distinguishes volumes that have had the same name
+     * @param volumeId the volume's id, which distinguishes volumes that have had the same name
      */
     public record Backup(
             String volume,

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The result of checking the mapping tables for consistency and against the devices.
+ * The result of checking that the mapping tables are consistent and match the devices.
  *
  * @param volumes the number of volumes in the tables
- * @param devicesCompared how many of the {@code devices} were described and compared
+ * @param devicesCompared the number of devices for which a description was given and compared, out
+ *     of {@code devices}
  * @param mirrorsCompared the number of mirrors compared
  * @param findings the mismatches
  */

@@ -31,23 +31,23 @@ public record DeviceInspection(
     /**
      * A mirror on the device, with the data needed to rebuild the mapping tables.
      *
-     * @param volumeSize in bytes
+     * @param volumeSize the volume's size in bytes
      * @param extentIndex the extent's index in the volume
-     * @param extentSize in bytes
-     * @param epoch the epoch of its newest change
-     * @param seq the sequence number of its newest change
-     * @param accepted the highest epoch it has accepted
-     * @param suspect whether it may have lost unflushed data
-     * @param inSync whether it belongs to the last in-sync set that it has recorded
-     * @param setVersion the version of that set
-     * @param members the members of that set
+     * @param extentSize the extent's size in bytes
+     * @param epoch the epoch of the mirror's newest change
+     * @param seq the sequence number of the mirror's newest change
+     * @param accepted the highest epoch that the mirror has accepted
+     * @param suspect whether the mirror may have lost unflushed data
+     * @param inSync whether the mirror belongs to the last in-sync set that it has recorded
+     * @param setVersion the version of the recorded in-sync set
+     * @param members the members of the recorded in-sync set
      * @param history the extent's epochs
-     * @param staleBlocks blocks that an unfinished resync has yet to copy
-     * @param dataBlocks blocks that contain data
-     * @param zeroBlocks allocated blocks of zeros
-     * @param lostBlocks blocks that are known to be damaged
-     * @param snapshots its snapshots, in order
-     * @param oldBlocks data blocks that only snapshots need
+     * @param staleBlocks the number of blocks that an unfinished resync has yet to copy
+     * @param dataBlocks the number of blocks that contain data
+     * @param zeroBlocks the number of allocated blocks of zeros
+     * @param lostBlocks the number of blocks that are known to be damaged
+     * @param snapshots the mirror's snapshots, in order
+     * @param oldBlocks the number of data blocks that only snapshots need
      */
     public record Mirror(
             long id,
@@ -72,7 +72,10 @@ public record DeviceInspection(
             List<Snapshot> snapshots,
             long oldBlocks) {}
 
-    /** A snapshot on a mirror: its id, and its snapshot point as epoch and sequence number. */
+    /**
+     * A snapshot on a mirror: its id, and the epoch and sequence number of the write position at
+     * which it was taken.
+     */
     public record Snapshot(long id, long epoch, long seq) {}
 
     /** An epoch and its first sequence number. */

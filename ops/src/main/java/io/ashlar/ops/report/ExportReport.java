@@ -11,14 +11,14 @@ import java.util.List;
  * @param mirrors the ids of the exported mirrors
  * @param missingExtents the indexes of extents that have no mirror on this device
  * @param behind whether, according to the device, other mirrors may hold newer acknowledged writes
- * @param badBlocks damaged blocks, which were skipped; the image has zeros or its earlier content
- *     there
- * @param missingOrigins parent snapshots of a clone that none of the given devices has; their
- *     blocks were skipped
- * @param originUnknown whether unwritten blocks were exported as zeros although the device does not
- *     record if the volume is a clone
- * @param originUnverified whether inherited blocks may be older than the clone's, because its label
- *     does not record the parent's snapshot point
+ * @param badBlocks the damaged blocks, which were skipped; the image has zeros or its earlier
+ *     content there
+ * @param missingOrigins the parent snapshots of a clone that are on none of the given devices; the
+ *     blocks inherited from them were skipped
+ * @param originUnknown whether inherited blocks may be missing: the device does not record whether
+ *     the volume is a clone, and its unwritten blocks were exported as zeros
+ * @param originUnverified whether inherited blocks may be out of date: the clone's label does not
+ *     record at which write position the parent snapshot was taken
  */
 public record ExportReport(
         String image,

@@ -7,7 +7,8 @@ package io.ashlar.ops.report;
  * @param from the previous coordinator
  * @param to the new coordinator
  * @param epoch the epoch of the new lease
- * @param seconds the time from the command to the new lease; clients stalled for less
+ * @param seconds the time from the command to the new lease; client I/O was stalled for only part
+ *     of that time
  */
 public record HandoverReport(String volume, String from, String to, long epoch, double seconds)
         implements Report {

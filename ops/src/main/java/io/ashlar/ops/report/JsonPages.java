@@ -7,7 +7,10 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Serializes a report with one long list and a cursor incrementally, page by page. */
+/**
+ * Serializes a report as JSON incrementally, one page of rows at a time. The report consists of one
+ * long list and a pagination cursor.
+ */
 public final class JsonPages {
     private final StringWriter text = new StringWriter();
     private final JsonGenerator json;

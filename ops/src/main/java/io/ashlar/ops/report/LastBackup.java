@@ -6,11 +6,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * A volume's last good backup, scheduled or manual, as the metadata group has recorded it.
+ * A volume's last successful backup, scheduled or manual, as the metadata group has recorded it.
  *
  * @param name the backup's name in its store
- * @param at when its snapshot was requested
- * @param ageSeconds how long ago that was, by the leader's clock
+ * @param at the time when its snapshot was requested
+ * @param ageSeconds the age of the snapshot in seconds, by the metadata leader's clock
  */
 public record LastBackup(String name, String store, String at, long ageSeconds) {
     /** Extracts it from the answer to a query for one volume. */
@@ -25,7 +25,10 @@ public record LastBackup(String name, String store, String at, long ageSeconds) 
                                 age(row.atMillis(), now(answer))));
     }
 
-    /** The leader's time; this machine's if the leader has only just been elected. */
+    /**
+     * The current time by the leader's clock, or by this machine's clock if a newly elected leader
+     * has not supplied one.
+     */
     static long now(Answer.Jobs answer) {
         return answer.nowMillis() == 0 ? System.currentTimeMillis() : answer.nowMillis();
     }

@@ -1,9 +1,10 @@
 package io.ashlar.ops.report;
 
 /**
- * A snapshot's mark, against which changes can be computed after the snapshot is deleted.
+ * The output of {@code ashlar snapshot mark}. A mark is a token that records a snapshot's position,
+ * so that the changes since the snapshot can be listed even after it is deleted.
  *
- * @param mark an argument for {@code ashlar snapshot diff}
+ * @param mark the token, which {@code ashlar snapshot diff} accepts in place of the snapshot
  */
 public record MarkReport(String mark) implements Report {
 

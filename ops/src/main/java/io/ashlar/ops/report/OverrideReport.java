@@ -7,7 +7,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The preview or result of an operator's override of an in-sync set, with the possible loss.
+ * The preview or result of {@code ashlar volume override}, which promotes a stale mirror into an
+ * extent's in-sync set. Its text describes which writes may be lost.
  *
  * @param volume the volume's name
  * @param extent the extent's id
@@ -23,8 +24,8 @@ public record OverrideReport(
     /**
      * A mirror of the extent before the override.
      *
-     * @param device its path on the server
-     * @param goesOn whether it is in sync after the override
+     * @param device the path of the mirror's device on its server
+     * @param goesOn whether the mirror is in sync after the override
      */
     public record Mirror(
             long id,

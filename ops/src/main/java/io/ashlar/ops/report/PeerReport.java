@@ -3,11 +3,12 @@ package io.ashlar.ops.report;
 /**
  * The state of one metadata peer.
  *
- * @param peer as {@code id@host:port}
+ * @param peer the peer, as {@code id@host:port}
  * @param reachable whether it answers the machine that runs the command
- * @param role leader, follower, new (not voting yet), busy, silent, refusing or unreachable
- * @param caughtUp whether it has all entries that the group had committed just before
- * @param entriesBehind how many of those entries it lacks
+ * @param role one of leader, follower, new (not voting yet), busy, silent, refusing and unreachable
+ * @param caughtUp whether it has all log entries that the group had committed just before the peer
+ *     was queried
+ * @param entriesBehind the number of committed log entries that it lacks
  */
 public record PeerReport(
         String peer, boolean reachable, String role, boolean caughtUp, long entriesBehind) {

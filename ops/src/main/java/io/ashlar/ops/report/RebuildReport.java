@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 /**
  * The result of rebuilding the mapping tables from device descriptions.
  *
- * @param devicesOpen whether the operator must still say if devices are missing
+ * @param devicesOpen whether the operator has yet to state whether any devices are missing
  * @param volumes the number of recoverable volumes
- * @param mirrors the number of their mirrors
+ * @param mirrors the number of mirrors of the recoverable volumes
  * @param questions the volumes that need the operator's decision
  * @param written the output file; empty if none was written
  */
@@ -22,9 +22,9 @@ public record RebuildReport(
     }
 
     /**
-     * A volume that needs the operator's decision, with the reasons.
+     * A volume that needs the operator's decision, with the reasons why its recovery is uncertain.
      *
-     * @param acceptable whether it can be recovered despite them
+     * @param acceptable whether the volume can be recovered if the operator accepts the risk
      * @param answered whether the operator has decided
      */
     public record Question(

@@ -3,8 +3,8 @@ package io.ashlar.ops.report;
 /**
  * The result of reverting a volume to a snapshot.
  *
- * @param snapshot {@code VOLUME@NAME}
- * @param bytes the bytes that had changed since the snapshot
+ * @param snapshot the snapshot, as {@code VOLUME@NAME}
+ * @param bytes the number of bytes that had changed since the snapshot
  * @param before the snapshot that preserves the content before the revert
  */
 public record RevertReport(String snapshot, long bytes, String before) implements Report {

@@ -30,14 +30,15 @@ public record ScheduledBackupsReport(
      * @param every the period in seconds
      * @param period the period in human-readable form
      * @param at the time of day, in UTC, from which periods are counted
-     * @param keep the retention; all 0 if nothing is pruned
-     * @param state {@code running}, {@code waiting} for a runner, {@code retrying} or {@code idle}
-     * @param runner the runner that is running it now
-     * @param lastGood when the snapshots of the last successful run were requested
-     * @param ageSeconds how long ago that was
+     * @param keep the retention; all its numbers are 0 if nothing is pruned
+     * @param state one of {@code running}, {@code waiting} (for a runner), {@code retrying} and
+     *     {@code idle}
+     * @param runner the runner that is running the schedule now
+     * @param lastGood the time when the snapshots of the last successful run were requested
+     * @param ageSeconds the number of seconds since {@code lastGood}
      * @param overdue whether no run has succeeded for two periods and a minute
      * @param next the next due time
-     * @param failures consecutive failed runs
+     * @param failures the number of consecutive failed runs
      * @param failure the error of the last run; empty if it succeeded
      */
     public record Schedule(
@@ -119,7 +120,7 @@ public record ScheduledBackupsReport(
         }
     }
 
-    /** A runner that has a session. */
+    /** A backup runner that is registered with the metadata group. */
     public record Runner(String name, boolean busy) {}
 
     /** Builds the report from the leader's answer and the volumes' names. */

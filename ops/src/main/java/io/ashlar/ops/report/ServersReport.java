@@ -24,9 +24,9 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
     /**
      * One server.
      *
-     * @param state {@code alive} or {@code expired}
-     * @param peer {@code host:port} for other servers
-     * @param nbd {@code host:port} for clients
+     * @param state the state of its session: {@code alive} or {@code expired}
+     * @param peer the {@code host:port} that other servers connect to
+     * @param nbd the {@code host:port} that clients connect to
      * @param draining whether its mirrors are moving elsewhere
      * @param mirrors the number of mirrors on its devices
      * @param version its software version, if reported
@@ -55,10 +55,10 @@ public record ServersReport(List<Server> servers, List<Warning> problems) implem
     /**
      * A device of a server.
      *
-     * @param capacity in bytes
+     * @param capacity its capacity in bytes
      * @param state {@code online} or {@code failed}
      * @param mirrors the number of mirrors on it
-     * @param placed the provisioned size of those mirrors in bytes
+     * @param placed the total provisioned size of its mirrors in bytes
      * @param used the used bytes, if reported
      * @param free the free bytes, if reported
      */

@@ -19,10 +19,10 @@ public record SnapshotsReport(List<Snapshot> snapshots) implements Report {
      *
      * @param volume the name of its volume
      * @param name the snapshot's name
-     * @param size the size of the volume at that time, in bytes
-     * @param at when it was requested, by the requester's clock
-     * @param age in seconds, by the local clock
-     * @param state {@code planned} until it is {@code taken}
+     * @param size the size of the volume in bytes when the snapshot was taken
+     * @param at the time when it was requested, by the requester's clock
+     * @param age its age in seconds, by the local clock
+     * @param state {@code planned} while it is pending, and {@code taken} once it is complete
      * @param group the id shared by snapshots of several volumes at one instant; 0 for a single
      *     snapshot
      * @param schedule the id of the snapshot schedule or backup schedule that created it; 0 if it

@@ -1,11 +1,12 @@
 package io.ashlar.ops.report;
 
 /**
- * A stopped metadata peer that can be forced to continue without the others.
+ * The output of {@code ashlar metadata override}: the state of a stopped metadata peer that is to
+ * continue as a group of one after the other peers are lost.
  *
- * @param term the term of its last log entry; the survivor with the highest term is the most up to
- *     date
- * @param index the index of that entry, which breaks ties between equal terms
+ * @param term the term of its last log entry; the surviving peer with the highest term is the most
+ *     up to date
+ * @param index the index of its last log entry, which breaks ties between equal terms
  * @param alone whether it has been made the only member of its group
  */
 public record SurvivorReport(String id, String address, long term, long index, boolean alone)

@@ -17,9 +17,9 @@ public record TopReport(List<Volume> volumes) implements Report {
      * The I/O of one volume, summed over all servers. Counts are per second, except for {@code
      * copyLeftBytes}.
      *
-     * @param writes includes trims and zero writes
+     * @param writes the number of writes, including trims and zero writes
      * @param waitMillis the mean request latency
-     * @param copiedBytes resync traffic
+     * @param copiedBytes the bytes copied by resyncs
      * @param copyLeftBytes the bytes that resyncs have yet to copy
      */
     public record Volume(

@@ -30,17 +30,19 @@ import java.util.stream.Collectors;
  * One volume with its rows in the three mapping tables: volume to extents, extent to mirrors, and
  * mirror to server and device.
  *
- * @param size in bytes
- * @param extentSize in bytes
+ * @param size the volume's size in bytes
+ * @param extentSize the extent size in bytes
  * @param coordinator the server that holds the lease, if any
- * @param epoch the epoch of the newest lease; 0 before the first
+ * @param epoch the epoch of the newest lease; 0 if there has never been a lease
  * @param uris an NBD URI for each live server that has a mirror
- * @param snapshots in the order in which they were requested
+ * @param snapshots the volume's snapshots, in the order in which they were requested
  * @param limits the I/O limits, if any
  * @param origin the parent snapshot as VOLUME@NAME, while a clone still depends on it
  * @param masterKey the master key that wraps the volume's key, if the volume is encrypted
- * @param lastBackup the last good backup; filled in only for {@code volume show} and the console
- * @param backupSchedules its backup schedules; filled in like {@code lastBackup}
+ * @param lastBackup the last successful backup; filled in only for {@code volume show} and the
+ *     console
+ * @param backupSchedules the volume's backup schedules; filled in only for {@code volume show} and
+ *     the console
  */
 public record VolumeReport(
         String name,
@@ -148,11 +150,12 @@ public record VolumeReport(
     /**
      * An operator's override of an extent's in-sync set.
      *
-     * @param epoch the last epoch before the extent continued
+     * @param epoch the last epoch before the override took effect
      * @param kept the mirrors that form the new in-sync set
      * @param abandoned the mirrors that were removed from the set
-     * @param at the time, by the operator's clock
-     * @param waits whether the override is pending: the extent has not been activated since
+     * @param at the time of the override, by the operator's clock
+     * @param waits whether the override is pending, because no coordinator has activated the extent
+     *     since
      */
     public record Decision(
             long epoch,

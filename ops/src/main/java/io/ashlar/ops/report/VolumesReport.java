@@ -21,13 +21,13 @@ public record VolumesReport(List<Volume> volumes, Optional<String> next) impleme
     /**
      * One volume.
      *
-     * @param size in bytes
+     * @param size the volume's size in bytes
      * @param mirrors the configured number of mirrors per extent
      * @param coordinator the server that holds the lease, if any
      * @param health "healthy"; "degraded" if an extent has too few usable mirrors; "unavailable" if
-     *     one has none; "unknown" if the metadata group runs an older version
+     *     an extent has no usable mirror; "unknown" if the metadata group runs an older version
      * @param mirrorsInSync the number of in-sync mirrors of the worst extent
-     * @param mirrorsReachable how many of those are reachable
+     * @param mirrorsReachable the number of reachable in-sync mirrors of the worst extent
      */
     public record Volume(
             String name,

@@ -24,16 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of a backup job: saves each volume, stores an export of the mapping tables, and prunes.
- * One thread calls {@link #run}; any may cancel it or read its progress.
+ * Performs one run of a scheduled backup job: it backs up each of the job's volumes, stores an
+ * export of the mapping tables, and prunes old backups. One thread calls {@link #run}; any thread
+ * may cancel the run or read its progress.
  */
 final class BackupJob {
     private static final Logger LOG = LoggerFactory.getLogger(BackupJob.class);
 
-    /** After so many volumes in a row, the store is the likely cause and the rest is not tried. */
+    /**
+     * After this many volumes have failed in a row, the store is the likely cause, and the
+     * remaining volumes are not tried.
+     */
     private static final int MAX_CONSECUTIVE_FAILURES = 3;
 
-    /** What all runs of a runner share. */
+    /** The clients and services that all runs in one runner process share. */
     record Context(
             MetadataClient metadata,
             Optional<TlsFiles> tls,
@@ -72,7 +76,8 @@ final class BackupJob {
         ClusterId cluster = calls.ask(new Query.ShowStatus(true), Answer.Status.class).cluster();
         try (Destination store = context.stores().open(cluster, job)) {
             List<VolumeId> current = saveAll(store, retryOrder(), job.state().failures() > 0);
-            // Otherwise every retry would add a backup of these, and displace an older one.
+            // Back up the skipped volumes only if the others succeeded. Otherwise every retry would
+            // add another backup of them, and make an older one expire.
             if (failures.isEmpty()) {
                 saveAll(store, current, false);
             }
@@ -85,7 +90,10 @@ final class BackupJob {
         }
     }
 
-    /** Each retry begins with another volume, so that failing ones cannot block the others. */
+    /**
+     * Returns the volumes in the order in which to try them. Each retry begins with a different
+     * volume, so that failing volumes cannot block the others.
+     */
     private List<VolumeId> retryOrder() {
         List<VolumeId> volumes = new ArrayList<>(job.volumes());
         if (volumes.size() > MAX_CONSECUTIVE_FAILURES) {
@@ -94,7 +102,10 @@ final class BackupJob {
         return volumes;
     }
 
-    /** Returns the volumes that were skipped because they have a backup of the current period. */
+    /**
+     * Backs up volumes. If {@code skipCurrent} is set, it skips and returns those that already have
+     * a backup from the schedule's current period.
+     */
     private List<VolumeId> saveAll(Destination store, List<VolumeId> volumes, boolean skipCurrent) {
         List<VolumeId> skipped = new ArrayList<>();
         int consecutive = 0;
@@ -153,7 +164,10 @@ final class BackupJob {
         }
     }
 
-    /** With the retention as it is now: a user may have raised it during a long backup. */
+    /**
+     * Prunes old backups. It reads the job's retention again, because a user may have raised it
+     * during a long backup.
+     */
     private void prune(Destination store) {
         calls.ask(new Query.ListJobs(job.volumes()), Answer.Jobs.class).jobs().stream()
                 .filter(now -> now.id() == job.id() && now.state().runningIn(job.state().epoch()))
@@ -163,7 +177,10 @@ final class BackupJob {
                 .ifPresent(store::prune);
     }
 
-    /** A loop head: whatever a step throws becomes part of the outcome. False if it failed. */
+    /**
+     * Runs one step, and returns whether it succeeded. Anything that the step throws is caught here
+     * and recorded in the run's outcome.
+     */
     private boolean attempt(String prefix, Runnable step) {
         try {
             calls.checkNotCancelled();
@@ -180,12 +197,12 @@ final class BackupJob {
         return false;
     }
 
-    /** No further step starts; the caller interrupts the current one. */
+    /** Prevents further steps from starting. The caller must interrupt the current step. */
     void cancel() {
         calls.cancel();
     }
 
-    /** The part of the current volume that is done, from 0 to 1. */
+    /** The completed fraction of the current volume's backup, from 0 to 1. */
     double progress() {
         return progress;
     }

@@ -8,9 +8,14 @@ import io.ashlar.ops.backup.SnapshotSource;
 import java.util.OptionalLong;
 import java.util.function.DoubleConsumer;
 
-/** A backup store as one run uses it. Every call may throw {@link StorageException}. */
+/**
+ * The operations that one run of a backup job performs on its backup store. Every call may throw
+ * {@link StorageException}.
+ */
 interface Destination extends AutoCloseable {
-    /** Opens the store of a job, whose locks belong to the job's current epoch. */
+    /**
+     * Opens the backup store of a job. Locks taken in that store record the job's current epoch.
+     */
     @FunctionalInterface
     interface Opener {
         Destination open(ClusterId cluster, JobRow job);
@@ -19,7 +24,7 @@ interface Destination extends AutoCloseable {
     /**
      * Backs up a snapshot, and returns the backup's name.
      *
-     * @param progress hears the part that is done, from 0 to 1
+     * @param progress receives the completed fraction, from 0 to 1
      */
     String save(SnapshotSource source, DoubleConsumer progress);
 

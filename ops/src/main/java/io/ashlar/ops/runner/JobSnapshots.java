@@ -18,7 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the snapshots that the leader planned for one run, and opens them. */
+/**
+ * Finds the snapshots that the metadata leader requested for one run of a backup job, waits until
+ * they are complete, and opens them for reading.
+ */
 final class JobSnapshots {
     private final JobRow job;
     private final RunCalls calls;
@@ -31,7 +34,8 @@ final class JobSnapshots {
     }
 
     /**
-     * Waits until a volume's snapshot is taken. The leader deletes one that takes over a minute.
+     * Waits until a volume's snapshot is complete, and opens it. The wait is bounded, because the
+     * metadata leader deletes a snapshot that is not complete after a minute.
      *
      * @throws StorageException {@code NOT_FOUND} if the snapshot or the volume is gone
      */
@@ -45,7 +49,8 @@ final class JobSnapshots {
         List<ServerRow> servers =
                 calls.ask(new Query.ListServers(), Answer.Servers.class).servers();
         SnapshotRow row = snapshot(view);
-        // NBD knows only names, so each connection confirms that the name is still this snapshot's.
+        // NBD selects an export only by name, so each new connection checks that the name still
+        // refers to this snapshot.
         BulkExport export =
                 new BulkExport(
                         Addresses.of(view, servers),
@@ -60,7 +65,10 @@ final class JobSnapshots {
         return calls.ask(new Query.ReadVolume(volume), Answer.Volume.class).view();
     }
 
-    /** Never that of a later run: no two runs of a job start at the same time. */
+    /**
+     * Finds this run's snapshot by the run's start time. It cannot match the snapshot of a later
+     * run, because no two runs of a job have the same start time.
+     */
     private SnapshotRow snapshot(VolumeView view) {
         return view.namedSnapshots().stream()
                 .filter(row ->

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The thread of one run. Thread-safe. */
+/** Executes one run of a backup job on its own thread, and holds the outcome. Thread-safe. */
 final class Run {
     private final JobRow job;
     private final BackupJob work;
@@ -15,7 +15,9 @@ final class Run {
     private final AtomicBoolean cancelled = new AtomicBoolean();
     private volatile Optional<Command.EndJob> outcome = Optional.empty();
 
-    /** Does not start yet; {@code ended} is called when there is an outcome. */
+    /**
+     * Creates the run without starting it. {@code ended} is called once the outcome is available.
+     */
     Run(JobRow job, BackupJob.Context context, Runnable ended) {
         this.job = job;
         this.work = new BackupJob(job, context);
@@ -39,12 +41,15 @@ final class Run {
         return row.id() == job.id() && row.state().epoch() == job.state().epoch();
     }
 
-    /** Empty while it is working. */
+    /** The outcome of the run; empty while the run is in progress. */
     Optional<Command.EndJob> outcome() {
         return outcome;
     }
 
-    /** Interrupts it once, so that it can still release its lock. False if that was not needed. */
+    /**
+     * Cancels the run. Its thread is interrupted only once, so that it can still release its lock
+     * in the store. Returns false if the run had already ended or been cancelled.
+     */
     boolean cancel() {
         if (outcome.isPresent() || cancelled.getAndSet(true)) {
             return false;
@@ -54,7 +59,7 @@ final class Run {
         return true;
     }
 
-    /** Whether it has ended within this time. */
+    /** Waits for the run to end, and returns whether it ended within the limit. */
     boolean awaitEnd(Duration limit) {
         try {
             return thread.join(limit);

@@ -11,9 +11,9 @@ import java.time.Duration;
 import java.util.function.Function;
 
 /**
- * The calls of one run to the metadata group. A backup must survive an election or a restart of the
- * group, so calls are repeated with backoff until they are answered or the run is cancelled.
- * Thread-safe.
+ * Sends the requests of one backup run to the metadata group. A backup must survive an election or
+ * a restart of the group, so each request is retried with backoff until it is answered or the run
+ * is cancelled. Thread-safe.
  */
 final class RunCalls {
     private final MetadataClient metadata;
@@ -25,7 +25,10 @@ final class RunCalls {
         this.clock = clock;
     }
 
-    /** The expected answer; a rejection becomes a {@link StorageException}. */
+    /**
+     * Casts an answer to the expected type, or throws a {@link StorageException} if it is a
+     * rejection.
+     */
     static <A extends Answer> A accept(Answer answer, Class<A> expected) {
         if (answer instanceof Answer.Rejected(ErrorCode code, String message)) {
             throw new StorageException(code, message);
@@ -62,7 +65,7 @@ final class RunCalls {
         clock.pause(time);
     }
 
-    /** Every later call fails. */
+    /** Makes every later call fail. */
     void cancel() {
         cancelled = true;
     }

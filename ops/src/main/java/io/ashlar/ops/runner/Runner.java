@@ -18,21 +18,33 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A runner: one thread for heartbeats, and one for the job that it is running. Thread-safe. */
+/**
+ * The daemon that runs scheduled backups. One thread sends heartbeats to the metadata group and
+ * receives job assignments; a second thread runs the current job. Thread-safe.
+ */
 public final class Runner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(2);
 
-    /** While jobs are queued, the leader assigns the next one within a second. */
+    /**
+     * The heartbeat interval just after the runner has become free. It is short because, if jobs
+     * are queued, the leader assigns the next one within a second.
+     */
     private static final Duration FAST_HEARTBEAT = Duration.ofMillis(250);
 
     private static final int FAST_HEARTBEATS = 6;
 
-    /** Well below the session, which runs meanwhile. */
+    /**
+     * How long to wait for a cancelled run to end. No heartbeats are sent during the wait, so this
+     * must be well below the session timeout.
+     */
     private static final Duration CANCEL_LIMIT = Duration.ofSeconds(5);
 
-    /** Shorter failures are elections and starts, and are not logged. */
+    /**
+     * How long heartbeats must fail before that is logged. Shorter outages are normal during
+     * elections and restarts.
+     */
     private static final Duration QUIET = Duration.ofSeconds(10);
 
     private final MetadataClient metadata;
@@ -53,17 +65,18 @@ public final class Runner implements AutoCloseable {
         BackupJob.Context context =
                 new BackupJob.Context(
                         client, tls, StoreDestination::new, new TableExports(clock), clock);
-        // Below 2^53, so that any reader of a table export keeps all digits.
+        // The id is below 2^53, so that JSON parsers that use doubles read it exactly from a table
+        // export.
         long id = new SecureRandom().nextLong(1, 1L << 53);
         this.session = new RunnerSession(id, name, context, CANCEL_LIMIT, metrics, wake::release);
         metrics.show("runner", name, RunnerReading.class, session::reading);
     }
 
     /**
-     * Starts a runner; it registers as soon as the metadata group accepts it.
+     * Starts a runner, which registers as soon as the metadata group accepts it.
      *
-     * @param name for people
-     * @throws StorageException {@code INVALID} if that is no valid name
+     * @param name the name under which operators see the runner
+     * @throws StorageException {@code INVALID} if the name is not valid
      */
     public static Runner start(String name, List<HostPort> group, Optional<TlsFiles> tls) {
         if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,126}")) {
@@ -106,8 +119,7 @@ public final class Runner implements AutoCloseable {
                 answeredAt = System.nanoTime();
                 backoff.reset();
                 pause = fast > 0 ? FAST_HEARTBEAT : HEARTBEAT;
-            } catch (RuntimeException
-                    | OutOfMemoryError e) { // thrown on, it would end the heartbeats
+            } catch (RuntimeException | OutOfMemoryError e) { // must not end the heartbeat thread
                 String failure = describe(e);
                 if (!closed
                         && !failure.equals(logged)
@@ -134,7 +146,7 @@ public final class Runner implements AutoCloseable {
         try {
             boolean _ = wake.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // only by close()
+            Thread.currentThread().interrupt(); // only close() interrupts
         }
     }
 

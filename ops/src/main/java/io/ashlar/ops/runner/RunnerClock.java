@@ -3,9 +3,9 @@ package io.ashlar.ops.runner;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** The monotonic clock and the waits of a runner; tests replace both. */
+/** Provides a runner's monotonic time and sleeps, so that tests can replace both. */
 interface RunnerClock {
-    /** The real ones. */
+    /** The implementation that uses the system clock and really sleeps. */
     RunnerClock SYSTEM =
             new RunnerClock() {
                 @Override
@@ -21,6 +21,6 @@ interface RunnerClock {
 
     long nanos();
 
-    /** Returns early if the thread is interrupted. */
+    /** Sleeps for the given time, or until the thread is interrupted. */
     void pause(Duration time);
 }

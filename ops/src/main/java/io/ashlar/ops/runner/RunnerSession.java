@@ -12,9 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a runner do what the answer to its heartbeat says: register, start the assigned run, report
- * its outcome, or cancel a run that is no longer assigned. Each step has one request in flight, and
- * the next step repeats what is still needed. One thread steps; any may read the metrics.
+ * The state machine of a runner's session with the metadata group. Each step sends a heartbeat and
+ * acts on the answer: it registers the runner, starts the assigned run, reports a run's outcome, or
+ * cancels a run that is no longer assigned. Requests are sent one at a time, and if one fails, the
+ * next step sends it again if it is still needed. One thread calls {@code step}; any thread may
+ * read the metrics.
  */
 final class RunnerSession {
     private static final Logger LOG = LoggerFactory.getLogger(RunnerSession.class);
@@ -31,10 +33,10 @@ final class RunnerSession {
     private boolean counted;
 
     /**
-     * Sends nothing yet.
+     * Creates the session without sending a request.
      *
-     * @param cancelLimit how long a cancelled run may take to end
-     * @param wake called by any thread when the next step should not wait
+     * @param cancelLimit how long to wait for a cancelled run to end
+     * @param wake a callback, invoked on any thread, that requests the next step immediately
      */
     RunnerSession(
             long id,
@@ -53,8 +55,9 @@ final class RunnerSession {
     }
 
     /**
-     * Sends one heartbeat and acts on the answer. A run continues while the group does not answer:
-     * if it has a successor by then, the store's lock fences it.
+     * Sends one heartbeat and acts on the answer. A run continues while the metadata group does not
+     * answer. If the job is reassigned in the meantime, the new run takes over the lock in the
+     * backup store, which fences the old run.
      *
      * @return whether the runner has just become free for a job
      * @throws StorageException if a request failed or was refused
@@ -85,7 +88,8 @@ final class RunnerSession {
     }
 
     private void start(JobRow job) {
-        // One backup at a time bounds the heap. The leader gives the job to another runner.
+        // Run only one backup at a time, to bound heap use. If the cancelled one has not ended,
+        // fail the new job, so that the leader assigns it to another runner.
         if (working().filter(last -> !last.awaitEnd(cancelLimit)).isPresent()) {
             submit(
                     new Command.EndJob(
@@ -121,8 +125,8 @@ final class RunnerSession {
     }
 
     /**
-     * After the last step: reports or cancels the run, and ends the session so that a successor
-     * starts at once.
+     * Reports or cancels the current run, and ends the session so that another runner can take over
+     * at once. Call it after the last step.
      */
     void end() {
         Optional<Command.EndJob> outcome =

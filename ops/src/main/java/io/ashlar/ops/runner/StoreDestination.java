@@ -17,13 +17,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.DoubleConsumer;
 
-/** A directory or bucket, through {@link Backups}. */
+/**
+ * A {@code Destination} that stores backups in a directory or an S3 bucket, using {@link Backups}.
+ */
 final class StoreDestination implements Destination {
     private final ClusterId cluster;
     private final Backups backups;
     private final List<Backup> saved = new ArrayList<>();
 
-    /** Reads the key file again for each run, so that a corrected one needs no restart. */
+    /**
+     * Opens the job's store. The key file is read again for each run, so that correcting it needs
+     * no restart.
+     */
     StoreDestination(ClusterId cluster, JobRow job) {
         BackupTask task = job.task();
         Optional<BackupKey> key =

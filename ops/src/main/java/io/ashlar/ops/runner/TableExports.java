@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * Decides which runs store an export of the mapping tables. An export describes the whole cluster,
- * so the jobs that share a store need only one between them. Thread-safe.
+ * so when several jobs share a store, only one of them needs to write it. Thread-safe.
  */
 final class TableExports {
     private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(15);
@@ -21,7 +21,10 @@ final class TableExports {
         this.clock = clock;
     }
 
-    /** True unless another job exported to this store within half a period, or 15 minutes. */
+    /**
+     * Whether this job should store an export. It should not if another job stored one in the same
+     * store recently: within half of this job's period, and at most 15 minutes ago.
+     */
     synchronized boolean due(JobRow job) {
         long now = clock.nanos();
         last.values().removeIf(export -> now - export.atNanos >= LONGEST_INTERVAL.toNanos());
@@ -32,7 +35,7 @@ final class TableExports {
                         >= Duration.ofMillis(job.recurrence().millis() / 2).toNanos();
     }
 
-    /** This job has stored one. */
+    /** Records that this job has stored an export. */
     synchronized void stored(JobRow job) {
         last.put(job.task().store(), new Export(job.id(), clock.nanos()));
     }

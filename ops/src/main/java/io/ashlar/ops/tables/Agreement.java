@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Compares the mapping tables with the contents of devices. It reports each mismatch that a server
- * could not fix by itself, or would fix by deleting data. Does no I/O.
+ * Compares the mapping tables with the contents of devices, for {@code ashlar metadata check}. It
+ * reports the mismatches that a running server could not resolve, and those that a server would
+ * resolve by deleting data. Does no I/O.
  */
 public final class Agreement {
 
@@ -56,7 +57,8 @@ public final class Agreement {
      * The result of a comparison.
      *
      * @param volumes the number of volumes in the tables
-     * @param devices how many of the {@code known} devices were described
+     * @param devices the number of devices for which a description was given, out of the {@code
+     *     known} devices in the tables
      * @param mirrors the number of mirrors compared
      */
     public record Result(
@@ -193,7 +195,11 @@ public final class Agreement {
         }
     }
 
-    /** A resync gives its target the current epoch, also where that epoch has written nothing. */
+    /**
+     * Whether a mirror has the same last change as the mirror that is furthest ahead. Their epochs
+     * may still differ, because a resync gives its target the current epoch even if nothing was
+     * written in that epoch.
+     */
     private static boolean endsAt(Position own, Position furthest, ExtentRow extent) {
         return own.equals(furthest)
                 || SharedHistory.lastShared(own, extent.history()) == furthest.seq();

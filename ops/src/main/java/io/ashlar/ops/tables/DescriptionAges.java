@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds server descriptions that are at least a day older than the newest. A server that kept
- * running holds writes that its description lacks, and the age is the only hint of that.
+ * Finds server descriptions (the output of {@code ashlar device describe}) that are at least a day
+ * older than the newest one. If such a server kept running after it was described, its description
+ * lacks the later writes, and its age is the only sign of that.
  *
- * @param daysBefore by server name, how many days its description predates the newest
+ * @param daysBefore for each server name, the number of days by which its description predates the
+ *     newest
  */
 record DescriptionAges(Map<String, Long> daysBefore) {
 

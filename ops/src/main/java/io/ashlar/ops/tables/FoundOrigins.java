@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Links recovered clones and their snapshots to their recovered parent snapshots (origins). */
+/**
+ * Restores the links from clones, and from snapshots of clones, to their parent snapshots (origins)
+ * while the mapping tables are rebuilt from devices.
+ */
 final class FoundOrigins {
 
     /** Used in place of a snapshot id to denote the volume's current state. */

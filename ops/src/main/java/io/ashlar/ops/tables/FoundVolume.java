@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A volume reconstructed from the labels of its mirrors.
+ * A volume as reconstructed from the labels that its mirrors store on their devices.
  *
- * @param bytes its size
+ * @param bytes the volume's size
  * @param extentBytes the size of each extent except the last
  * @param extents its extents, in order
- * @param key its encryption key, as it was wrapped at the last takeover
+ * @param key its encryption key, in the wrapped form that the mirrors recorded when a coordinator
+ *     last took the volume over
  * @param flaws the reasons why it cannot be reconstructed; empty if it can
  */
 record FoundVolume(
@@ -156,7 +157,10 @@ record FoundVolume(
                 .toList();
     }
 
-    /** The most recent lineage in any label; empty if no label says whether it is a clone. */
+    /**
+     * The most recent record, in any mirror's label, of whether the volume is a clone and of its
+     * parent; empty if no label has such a record.
+     */
     Optional<Lineage> lineage() {
         return extents.stream()
                 .flatMap(extent -> extent.mirrors().stream())
@@ -213,7 +217,11 @@ record FoundVolume(
         return whole;
     }
 
-    /** Whether all further extents were created after the snapshot. Volumes grow between epochs. */
+    /**
+     * Whether a snapshot is complete, given its positions in the volume's first extents. It is if
+     * the remaining extents were created later. Comparing epochs shows that, because a volume grows
+     * only between epochs.
+     */
     private boolean coversAll(List<Position> places) {
         if (places.isEmpty() || places.size() == extents.size()) {
             return !places.isEmpty();

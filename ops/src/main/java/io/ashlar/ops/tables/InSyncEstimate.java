@@ -14,18 +14,22 @@ import java.util.stream.Collectors;
 /**
  * Reconstructs an extent's in-sync set from the state stored on its mirrors.
  *
- * <p>A mirror records the in-sync set when the extent is activated with it, but not later changes
- * to the set. However, every mirror that was in sync at the end had accepted that epoch, and a
- * mirror that left the set has nothing that they lack, unless it is ahead of them. Changes are
- * applied without gaps. So the mirror that is furthest ahead has every acknowledged write, provided
- * that it has no unfinished resync and that no missing mirror could be further ahead.
+ * <p>A mirror records the in-sync set only when a coordinator activates the extent in a new epoch,
+ * so later changes to the set are not on the devices. They can be inferred from the mirrors' write
+ * positions. Every mirror that was in sync at the end has accepted the last activated epoch.
+ * Mirrors apply changes in order and without gaps, so a mirror has all the changes of any mirror
+ * that is behind it. The mirror that is furthest ahead therefore has every acknowledged write,
+ * provided that it has no unfinished resync and that no missing mirror could be further ahead.
  *
- * @param inSync the mirrors with every acknowledged write; in doubt, the most complete ones found
- * @param setVersion higher than every set version that the mirrors have recorded
- * @param history the epoch history, chosen so that the other mirrors resync enough
- * @param before the recorded in-sync set of the last activation
- * @param unsure whether a mirror outside {@code inSync} may have lost unflushed writes in a power
- *     cut; it may have been the only one with those writes
+ * @param inSync the mirrors that have every acknowledged write; if that is uncertain, the most
+ *     complete mirrors found
+ * @param setVersion a version of the in-sync set that is higher than every version that the mirrors
+ *     have recorded
+ * @param history the epoch history, chosen so that a resync copies every block in which the other
+ *     mirrors may differ
+ * @param before the in-sync set that was recorded at the last activation
+ * @param unsure whether writes may be lost because a mirror outside {@code inSync} may have lost
+ *     unflushed writes in a power cut, and may have had the only copy of them
  * @param doubts the reasons why {@code inSync} may lack acknowledged writes; empty if there are
  *     none
  */
@@ -99,8 +103,9 @@ record InSyncEstimate(
     }
 
     /**
-     * Detects a missing source: a resyncing mirror also receives new writes, so if it is ahead of
-     * all complete mirrors found, a more recent complete mirror existed.
+     * Detects that the source of an unfinished resync is missing. A resyncing mirror also receives
+     * new writes. If it is ahead of all complete mirrors found, a more recent complete mirror must
+     * have existed.
      */
     private static Optional<String> unfinished(List<MirrorWords> able, List<MirrorWords> whole) {
         if (whole.isEmpty()) {
@@ -115,7 +120,10 @@ record InSyncEstimate(
                                 .formatted(mirror.id()));
     }
 
-    /** The mirrors at the highest position; suspect ones only if there are no others (P5). */
+    /**
+     * The mirrors that are furthest ahead. Those among them that may have lost unflushed data are
+     * returned only if there are no others (P5).
+     */
     private static List<MirrorWords> furthest(List<MirrorWords> mirrors) {
         Position last =
                 mirrors.stream().map(MirrorWords::last).max(Position::compareTo).orElseThrow();

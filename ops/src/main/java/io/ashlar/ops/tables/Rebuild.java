@@ -39,9 +39,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Rebuilds the mapping tables from descriptions of a cluster's devices. Anything that the devices
- * cannot prove becomes a question for the operator. No tables are produced until all questions are
- * answered, because servers delete mirrors that are not in the tables. Does no I/O.
+ * Rebuilds the mapping tables from descriptions of a cluster's devices. If the descriptions leave
+ * the state of a volume uncertain, the operator must decide whether to recover it. No tables are
+ * produced until all decisions are made, because servers delete mirrors that are not in the tables.
+ * Does no I/O.
  */
 public final class Rebuild {
 
@@ -111,8 +112,8 @@ public final class Rebuild {
     /**
      * A volume that needs the operator's decision.
      *
-     * @param reasons human-readable descriptions of what the devices cannot prove
-     * @param acceptable whether the volume can be recovered despite them
+     * @param reasons human-readable reasons why its recovery is uncertain
+     * @param acceptable whether the volume can be recovered if the operator accepts the risk
      * @param answered whether the operator has decided
      */
     public record Question(
@@ -121,12 +122,12 @@ public final class Rebuild {
     /**
      * The result of a rebuild.
      *
-     * @param devicesOpen whether the operator must still say if devices are missing; until then no
-     *     volume is certain
-     * @param rows the rebuilt tables; empty while a question is open
-     * @param questions ordered by volume id
+     * @param devicesOpen whether the operator has yet to state whether any devices are missing;
+     *     until then, any volume may lack writes
+     * @param rows the rebuilt tables; empty while a decision is outstanding
+     * @param questions the volumes that need a decision, ordered by volume id
      * @param volumes the number of recoverable volumes
-     * @param mirrors the number of their mirrors
+     * @param mirrors the number of mirrors of the recoverable volumes
      */
     public record Result(
             boolean devicesOpen,
@@ -187,7 +188,8 @@ public final class Rebuild {
                 .filter(volume ->
                         volume.flaws().isEmpty() && !answers.leftOut().contains(volume.id()))
                 .forEach(origins::add);
-        // Newest first: an older volume with the same name was deleted while a device was offline.
+        // Process the newest volume first, so that it keeps its name. An older volume with the same
+        // name was deleted while a device was offline.
         for (FoundVolume volume : all.reversed()) {
             long id = volume.id();
             List<String> reasons = new ArrayList<>(volume.flaws());
@@ -229,7 +231,8 @@ public final class Rebuild {
     }
 
     /**
-     * Rejects decisions without a question, so that a mistyped id cannot delete a healthy volume.
+     * Rejects a decision about a volume that needs none, so that a mistyped id cannot delete a
+     * healthy volume.
      */
     private void checkAnswers() {
         Set<Long> asked = new HashSet<>();
@@ -305,7 +308,8 @@ public final class Rebuild {
 
     private void add(FoundVolume volume, List<TableRow> rows) {
         VolumeId id = new VolumeId(volume.id());
-        // Above every epoch that a mirror has accepted, and above those in the extents' histories.
+        // The new epoch must be higher than every epoch that a mirror has accepted, and than those
+        // in the extents' histories.
         long epoch = volume.accepted() + 2;
         rows.add(
                 new TableRow.Volume(
@@ -340,7 +344,9 @@ public final class Rebuild {
                         inSync,
                         estimate.setVersion(),
                         estimate.history(),
-                        1, // devices do not record past losses, and fast paths rely on a zero
+                        // Devices do not record past losses, so assume one: fast paths
+                        // take a zero to mean that no write was ever lost.
+                        1,
                         estimate.unsure() ? 0 : 1, // 0 makes the clients' next flush fail (P5)
                         List.of(),
                         0,

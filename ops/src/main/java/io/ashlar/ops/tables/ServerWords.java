@@ -37,8 +37,8 @@ public record ServerWords(
      * The description of a device that is not in use.
      *
      * @param cluster the device's cluster
-     * @param path its directory
-     * @param capacity in bytes
+     * @param path the device's directory
+     * @param capacity the device's capacity in bytes
      */
     public record DeviceWords(
             UUID id, UUID cluster, String path, long capacity, List<MirrorWords> mirrors) {
@@ -55,16 +55,18 @@ public record ServerWords(
      * @param volumeBytes the size of the volume
      * @param index the extent's index in the volume
      * @param extentBytes the size of the extent
-     * @param last the position of its newest change
-     * @param accepted the highest epoch it has accepted
-     * @param suspect whether it may have lost unflushed data
+     * @param last the position (epoch and sequence number) of the mirror's newest change
+     * @param accepted the highest epoch that the mirror has accepted
+     * @param suspect whether the mirror may have lost unflushed data
      * @param stale the number of blocks that an unfinished resync has yet to copy
      * @param setVersion the version of the in-sync set when the extent was last activated with this
      *     mirror
-     * @param inSync the members of that set; empty if the mirror never took part in an activation
-     * @param history the epochs up to that activation
+     * @param inSync the in-sync set at the mirror's last activation; empty if the mirror never took
+     *     part in an activation
+     * @param history the extent's epochs up to the mirror's last activation
      * @param key the encryption key, as {@link WrappedKey#toString} writes it; empty if unencrypted
-     * @param lineage whether its volume is a clone: one element, or none if the label does not say
+     * @param lineage the record of whether the volume is a clone, as a list of one element; empty
+     *     if the mirror's label has no such record
      */
     public record MirrorWords(
             long id,
@@ -137,6 +139,6 @@ public record ServerWords(
         }
     }
 
-    /** A snapshot on a mirror, with its snapshot point. */
+    /** A snapshot on a mirror, with the write position at which it was taken. */
     public record CutWords(long snapshot, Position at) {}
 }

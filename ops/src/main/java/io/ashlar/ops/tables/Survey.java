@@ -26,7 +26,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 
-/** Creates server descriptions from directories, and writes and reads their files. */
+/**
+ * Creates the description of a stopped server by reading its directory and devices, for {@code
+ * ashlar device describe}. It also writes and reads the description files.
+ */
 public final class Survey {
 
     private static final JsonMapper JSON =
@@ -118,8 +121,10 @@ public final class Survey {
      * The content of a description file. The checksums cover the parsed values, so reformatting the
      * file keeps it valid.
      *
-     * @param sha256 leaves out the lineages, so that versions that ignore them accept the file
-     * @param sha256WithLineage covers everything; equal to the other if there is no lineage
+     * @param sha256 the checksum without the lineages (the records of clones' parents), so that
+     *     earlier versions, which ignore those records, accept the file
+     * @param sha256WithLineage the checksum of the whole description; equal to {@code sha256} if
+     *     there is no lineage
      */
     private record Sealed(ServerWords words, String sha256, String sha256WithLineage) {}
 

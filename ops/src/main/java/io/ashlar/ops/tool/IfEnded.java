@@ -3,8 +3,9 @@ package io.ashlar.ops.tool;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs a cleanup action if the process is terminated, by Ctrl-C or a supervisor, before some work
- * completes. The action is a shutdown hook and may run concurrently with that work.
+ * Runs a cleanup action if the process is terminated, by Ctrl-C or a supervisor, before this object
+ * is closed. The action runs in a shutdown hook, so it may run concurrently with the work that it
+ * cleans up.
  */
 public final class IfEnded implements AutoCloseable {
 

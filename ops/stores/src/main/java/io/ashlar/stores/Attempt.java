@@ -13,9 +13,12 @@ import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 
 /**
- * One attempt at a request. It runs on a virtual thread while the caller watches it: an interrupt
- * closes a virtual thread's socket, whereas a platform thread stays blocked in it, and no socket
- * timeout covers a write. The request reports its progress, so a slow transfer may take any time.
+ * Runs one attempt at an S3 request, and aborts it if it stops making progress. There is no limit
+ * on the total time, so a slow transfer can finish.
+ *
+ * <p>The request runs on a virtual thread while the calling thread monitors it. Socket timeouts do
+ * not cover writes, so a stalled request has to be interrupted. An interrupt closes the socket of a
+ * virtual thread, whereas a platform thread would stay blocked.
  */
 final class Attempt {
 
@@ -29,7 +32,10 @@ final class Attempt {
         }
     }
 
-    /** Tells the attempt of the current thread how far the SDK has come. */
+    /**
+     * An SDK interceptor that tells the current thread's attempt when the request is sent and when
+     * the response arrives.
+     */
     static final class Observer implements ExecutionInterceptor {
 
         @Override
@@ -56,15 +62,22 @@ final class Attempt {
     private volatile boolean responded;
 
     /**
-     * @param responseLimit the longest time without progress between sending and the response
-     * @param stallLimit the same before and after: for credentials, and for the response's body
+     * Creates an attempt.
+     *
+     * @param responseLimit the longest time without progress from the start of sending until the
+     *     response arrives
+     * @param stallLimit the longest time without progress while obtaining credentials or reading
+     *     the response body
      */
     Attempt(Duration responseLimit, Duration stallLimit) {
         this.responseLimit = responseLimit;
         this.stallLimit = stallLimit;
     }
 
-    /** Returns or throws what the request does, or throws {@link Stalled}. */
+    /**
+     * Runs the request, and returns its result or rethrows its exception. Throws {@link Stalled} if
+     * the request stops making progress.
+     */
     <T> T run(Function<Attempt, T> request) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();

@@ -15,8 +15,9 @@ import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * The settings that AWS tools share: environment variables first, then the selected profile of the
- * config and credentials files. The files are read once; {@link #reloaded} reads them again.
+ * Reads the standard settings of AWS tools. Environment variables take precedence over the selected
+ * profile in the config and credentials files. The files are read once; {@link #reloaded} reads
+ * them again.
  */
 final class AwsSettings {
 
@@ -90,7 +91,10 @@ final class AwsSettings {
                 .or(() -> property("region"));
     }
 
-    /** The address that replaces Amazon's for a service, {@code s3} or {@code sts}. */
+    /**
+     * The custom endpoint for a service ({@code s3} or {@code sts}); empty if Amazon's endpoint is
+     * used.
+     */
     Optional<URI> endpoint(String service) {
         return variable("AWS_ENDPOINT_URL_" + service.toUpperCase(Locale.ROOT))
                 .or(() -> variable("AWS_ENDPOINT_URL"))

@@ -24,11 +24,13 @@ import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentia
 import software.amazon.awssdk.services.sts.model.AssumeRoleRequest;
 
 /**
- * Selects the first source of credentials that is configured. A source that fails is reported, and
- * never replaced by the next: that would be another identity.
+ * Selects the first source of AWS credentials that is configured. If that source fails, the error
+ * is reported. There is no fallback to the next source, because requests would then run under a
+ * different identity.
  *
- * <p>Roles are assumed here, not by the SDK's profile provider, whose STS client ignores the CA
- * bundle and asks instance metadata for its region. The SDK's providers renew what expires.
+ * <p>This class assumes IAM roles itself. The SDK's profile provider is not used for roles, because
+ * its STS client ignores the CA bundle and queries the instance metadata service for its region.
+ * The SDK's providers renew expiring credentials.
  */
 record CredentialSources(AwsSettings settings, Region region, SdkHttpClient http) {
 
@@ -194,7 +196,10 @@ record CredentialSources(AwsSettings settings, Region region, SdkHttpClient http
                 : Optional.empty();
     }
 
-    /** The client owns nothing that must be closed: it borrows the HTTP client. */
+    /**
+     * Creates an STS client. It need not be closed, because it uses the store's HTTP client and has
+     * no resources of its own.
+     */
     private StsClient sts(AwsCredentialsProvider credentials) {
         StsClientBuilder builder =
                 StsClient.builder()

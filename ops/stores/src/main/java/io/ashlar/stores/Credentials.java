@@ -5,7 +5,8 @@ import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 
 /**
- * The credentials of one open store. Their source is selected at the first request. Thread-safe.
+ * Supplies the AWS credentials for one open store. It selects their source when the first request
+ * needs them. Thread-safe.
  */
 final class Credentials implements AwsCredentialsProvider {
 
@@ -31,7 +32,8 @@ final class Credentials implements AwsCredentialsProvider {
         try {
             return provider().resolveCredentials();
         } catch (RuntimeException e) {
-            // The SDK's providers throw many types: for files, processes, JSON and HTTP.
+            // The SDK's providers throw many exception types, for errors in files, processes, JSON
+            // and HTTP.
             throw new Unavailable(e);
         }
     }
@@ -43,7 +45,10 @@ final class Credentials implements AwsCredentialsProvider {
         return selected;
     }
 
-    /** The next request reads the files again: another program may have renewed a token in them. */
+    /**
+     * Makes the next request read the AWS config files again, because another program may have
+     * renewed a token in them.
+     */
     synchronized void invalidate() {
         selected = null;
     }

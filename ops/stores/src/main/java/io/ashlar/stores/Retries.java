@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Repeats the requests of one store while their failures are transient. The SDK's own retries are
- * off: its quota ends them during an outage, and they do not cover a response's body. Thread-safe.
+ * Retries the requests to one S3 store after transient failures. The SDK's own retries are disabled
+ * for two reasons: its retry quota runs out during an outage, and it does not retry a failure while
+ * the response body is being read. Thread-safe.
  */
 final class Retries {
 
@@ -35,12 +36,19 @@ final class Retries {
     /** Whether the endpoint has ever answered as an S3 server. */
     private volatile boolean answered;
 
-    /** Set until the next success, so that a failed command's cleanup does not wait again. */
+    /**
+     * Whether a request has exhausted its retries since the last success. Requests then use the
+     * short retry window, so that a failed command's cleanup does not wait through the long window
+     * again.
+     */
     private volatile boolean givenUp;
 
     private long nextWarningNanos = System.nanoTime();
 
-    /** {@code maxAttempts} replaces the long window. */
+    /**
+     * Creates the retry policy. If {@code maxAttempts} is present, it limits the retries instead of
+     * the long retry window.
+     */
     Retries(
             RetryLimits limits,
             OptionalInt maxAttempts,
@@ -54,7 +62,10 @@ final class Retries {
         this.warnings = warnings;
     }
 
-    /** Throws {@link StorageException}; after an interrupt the thread's flag stays set. */
+    /**
+     * Runs a request with retries, and throws {@link StorageException} if it fails for good. After
+     * an interrupt, the thread's interrupt flag stays set.
+     */
     <T> T run(S3Operation operation, String key, Function<Attempt, T> request) {
         long failingSinceNanos = 0;
         boolean renewed = false;
@@ -111,7 +122,10 @@ final class Retries {
         return answered && !givenUp && !isShuttingDown();
     }
 
-    /** After Ctrl-C a shutdown hook releases the lock, and nothing can interrupt that. */
+    /**
+     * Whether the JVM is shutting down. Retries must then be short: after Ctrl-C, a shutdown hook
+     * releases the backup lock, and the user cannot interrupt that hook.
+     */
     private static boolean isShuttingDown() {
         try {
             Runtime.getRuntime().removeShutdownHook(NO_HOOK);
@@ -121,7 +135,10 @@ final class Retries {
         }
     }
 
-    /** The delay before the next attempt; throws if there is none. */
+    /**
+     * Returns the delay before the next attempt, or throws if the retry limits allow no further
+     * attempt.
+     */
     private Duration backoff(
             S3Failures.Failure failure, RuntimeException cause, int attempts, Duration failing) {
         Duration delay = limits.delay(attempts, ThreadLocalRandom.current().nextDouble());

@@ -3,16 +3,22 @@ package io.ashlar.stores;
 import java.time.Duration;
 
 /**
- * How long a request is retried.
+ * The time limits for retrying an S3 request. A request is normally retried for {@code window}. The
+ * shorter {@code shortWindow} applies in three cases:
  *
- * @param window for a store that has answered before, from the request's first failure
- * @param shortWindow for a store that has never answered, or that was given up on and has not
- *     recovered, and while the process shuts down; also the time that such a store has for a
- *     response
- * @param stall an attempt without progress for this long has failed
- * @param firstDelay the backoff doubles from here
- * @param maxDelay to here
- * @param warningInterval the least time between two warnings
+ * <ul>
+ *   <li>The store has never answered.
+ *   <li>An earlier request exhausted its retries, and none has succeeded since.
+ *   <li>The process is shutting down.
+ * </ul>
+ *
+ * @param window how long a request is normally retried, counted from its first failure
+ * @param shortWindow how long a request is retried in the three cases above, and how long each
+ *     attempt then waits for a response
+ * @param stall the time without progress after which an attempt fails
+ * @param firstDelay the delay before the first retry, which doubles with each further retry
+ * @param maxDelay the longest delay between two attempts
+ * @param warningInterval the shortest time between two warnings
  */
 record RetryLimits(
         Duration window,
@@ -32,9 +38,10 @@ record RetryLimits(
                     Duration.ofSeconds(30));
 
     /**
-     * The backoff after so many failures: from half of its bound to all of it.
+     * Returns the delay after the given number of failures. It lies between 50% and 100% of the
+     * exponential backoff.
      *
-     * @param jitter from 0 to 1
+     * @param jitter a random number from 0 to 1 that selects the delay within that range
      */
     Duration delay(int failures, double jitter) {
         double bound =

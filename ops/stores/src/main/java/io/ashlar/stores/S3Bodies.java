@@ -14,8 +14,9 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /**
- * Reads the body of a GET into one array, after checking that it is what was asked for. A body that
- * ends early is an {@link UncheckedIOException}: the connection failed, not the object.
+ * Reads the body of a GET response into one array, after checking that the server sent the
+ * requested bytes. A body that ends early causes an {@link UncheckedIOException}, because it
+ * indicates a failed connection and not a damaged object.
  */
 final class S3Bodies {
 

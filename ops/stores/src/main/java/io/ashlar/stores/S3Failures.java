@@ -21,13 +21,14 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Turns what a request threw into an error code, a message that names the cause and the setting to
- * change, and the decision whether to retry.
+ * Classifies the exception of a failed S3 request. The result has an error code, a message that
+ * names the cause and the setting to change, and whether to retry.
  *
- * <p>{@code NOT_FOUND}, {@code CORRUPT} and {@code IO} tell the caller that one object is lost, and
- * it may act on that. They are given only where the store says so of an object that was read.
+ * <p>The codes {@code NOT_FOUND}, {@code CORRUPT} and {@code IO} make the caller treat an object as
+ * lost. They are therefore used only if the response to a read shows that the object is missing,
+ * truncated or unreadable.
  *
- * @param endpoint the server, as messages name it
+ * @param endpoint the server's name as it appears in messages
  */
 record S3Failures(String bucket, String endpoint, String region) {
 
@@ -56,7 +57,10 @@ record S3Failures(String bucket, String endpoint, String region) {
                     "InvalidRegion",
                     "PermanentRedirect");
 
-    /** S3 has no code for a full store; Garage and Backblaze B2 say it only in the message. */
+    /**
+     * Matches the errors of a full store. S3 has no standard error code for that; Garage and
+     * Backblaze B2 report it only in the message text.
+     */
     private static final Pattern FULL =
             Pattern.compile("quota|storage ?full|storage cap", Pattern.CASE_INSENSITIVE);
 
@@ -65,7 +69,10 @@ record S3Failures(String bucket, String endpoint, String region) {
         return e instanceof S3Exception error && !code(error).isEmpty();
     }
 
-    /** Every S3 server implements writes, so this answer may come from a proxy's wrong backend. */
+    /**
+     * Whether a write was answered with 501 Not Implemented. Every S3 server implements writes, so
+     * a proxy may have sent the request to the wrong backend, and one retry is worthwhile.
+     */
     static boolean isUnsupportedWrite(S3Operation operation, RuntimeException e) {
         return operation == S3Operation.WRITE
                 && e instanceof S3Exception error
@@ -87,7 +94,8 @@ record S3Failures(String bucket, String endpoint, String region) {
     }
 
     /**
-     * Rethrows what is no failure of a request.
+     * Classifies a failure. An exception that does not indicate a failed request, such as a bug, is
+     * rethrown.
      *
      * @param sent whether the SDK began to send the request
      * @param answered whether the endpoint has ever answered as an S3 server
@@ -174,7 +182,7 @@ record S3Failures(String bucket, String endpoint, String region) {
                     ErrorCode.NO_SPACE, "the store is full or over its quota (%s)".formatted(said));
         }
         if (code.isEmpty() && status == 404 && answered) {
-            // A reverse proxy answers so while the server behind it restarts.
+            // A reverse proxy returns a plain 404 while the server behind it restarts.
             return unavailable("%s answers %s".formatted(endpoint, said), true);
         }
         return refused(refusal(operation, e, said));
@@ -216,7 +224,10 @@ record S3Failures(String bucket, String endpoint, String region) {
         return "%s answers %s".formatted(endpoint, said);
     }
 
-    /** The server's time, if a signature with ours is too old or too new for it. */
+    /**
+     * Returns the server's time if it differs so much from the local clock that the server rejects
+     * request signatures.
+     */
     private static Optional<Instant> skewedServerTime(S3Exception e) {
         try {
             return header(e, "Date")

@@ -1,6 +1,9 @@
 package io.ashlar.stores;
 
-/** What a request does, and the permission that it needs. */
+/**
+ * The kinds of S3 request, each with its verb for error messages and the IAM permission that it
+ * needs.
+ */
 enum S3Operation {
     READ("read", "s3:GetObject"),
     WRITE("write", "s3:PutObject"),

@@ -31,7 +31,8 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * Objects in a bucket, whose names begin with a prefix. Each request goes through {@link Retries}.
+ * An object store that keeps its objects in an S3 bucket, under a common key prefix. Each request
+ * goes through {@link Retries}.
  */
 final class S3Store implements ObjectStore {
 
@@ -48,7 +49,10 @@ final class S3Store implements ObjectStore {
 
     private volatile boolean deletesInBatches = true;
 
-    /** {@code prefix} is empty or ends with a slash. Closes both clients. */
+    /**
+     * Creates a store, which closes both clients when it is closed. {@code prefix} is empty or ends
+     * with a slash.
+     */
     S3Store(S3Client client, SdkHttpClient http, Retries retries, String bucket, String prefix) {
         this.client = client;
         this.http = http;
@@ -120,7 +124,10 @@ final class S3Store implements ObjectStore {
                 });
     }
 
-    /** Object Lock requires a checksum, and MD5 is the one that all servers know. */
+    /**
+     * Builds a PUT request with an MD5 checksum. S3 Object Lock requires a checksum, and MD5 is the
+     * only one that all servers support.
+     */
     private PutObjectRequest.Builder put(String name, byte[] bytes) {
         return PutObjectRequest.builder()
                 .bucket(bucket)
@@ -162,13 +169,16 @@ final class S3Store implements ObjectStore {
                 listing(prefix).delimiter("/"),
                 page -> {
                     page.commonPrefixes().forEach(common -> add.accept(common.prefix()));
-                    // From a server that ignores the delimiter.
+                    // A server that ignores the delimiter returns objects instead of prefixes.
                     page.contents().forEach(object -> add.accept(object.key()));
                 });
         return List.copyOf(names);
     }
 
-    /** Keys come URL-encoded, because XML cannot carry every character of a stray object's. */
+    /**
+     * Builds a list request. It asks for URL-encoded keys, because the key of a stray object may
+     * have characters that XML cannot represent.
+     */
     private ListObjectsV2Request.Builder listing(String start) {
         return ListObjectsV2Request.builder()
                 .bucket(bucket)
@@ -195,7 +205,10 @@ final class S3Store implements ObjectStore {
         }
     }
 
-    /** An incomplete list must never pass: what it omits would count as absent. */
+    /**
+     * Validates one page of a listing. An incomplete listing must be rejected, because callers
+     * would treat the omitted objects as absent.
+     */
     private static ListObjectsV2Response checked(
             ListObjectsV2Response page, String start, Set<String> usedTokens) {
         if (page.isTruncated() == null) {
@@ -248,8 +261,9 @@ final class S3Store implements ObjectStore {
     }
 
     /**
-     * Whatever a batch does not confirm is deleted singly. That retries a transient failure of one
-     * key, reports a permanent one, and serves where the server has no batch deletion.
+     * Deletes objects in batches, and then individually deletes each key that the batch response
+     * did not confirm. The individual request retries a transient failure, reports a permanent one,
+     * and also works on servers without batch deletion.
      */
     @Override
     public void deleteAll(List<String> names) {
@@ -263,7 +277,9 @@ final class S3Store implements ObjectStore {
         }
     }
 
-    /** Returns the keys of which the server confirms that they are gone. */
+    /**
+     * Sends one batch deletion, and returns the keys that the server confirms as deleted or absent.
+     */
     private Set<String> deleteBatch(List<String> keys) {
         List<ObjectIdentifier> objects =
                 keys.stream().map(key -> ObjectIdentifier.builder().key(key).build()).toList();

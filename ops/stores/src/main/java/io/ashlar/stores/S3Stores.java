@@ -67,7 +67,8 @@ public final class S3Stores implements ObjectStores {
         }
         String path = Objects.requireNonNullElse(address.getPath(), "").replaceAll("^/+|/+$", "");
         AwsSettings settings = new AwsSettings(environment);
-        // For the clients that the SDK builds by itself, such as that of single sign-on.
+        // This property applies to the clients that the SDK builds internally, such as the one for
+        // single sign-on.
         System.setProperty(
                 SdkSystemSetting.AWS_EC2_METADATA_DISABLED.property(),
                 Boolean.toString(!settings.instanceMetadata()));
@@ -135,7 +136,7 @@ public final class S3Stores implements ObjectStores {
                         .region(region)
                         .defaultsMode(DefaultsMode.STANDARD)
                         .forcePathStyle(settings.pathStyle())
-                        // Some servers know neither bodies in chunks nor the newer checksums.
+                        // Some servers support neither chunked encoding nor the newer checksums.
                         .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
                         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)

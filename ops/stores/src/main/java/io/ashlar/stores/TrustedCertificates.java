@@ -24,13 +24,14 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate authorities that may vouch for a store. A CA bundle in the settings replaces all
- * others. Without one they are Java's and the operating system's: the Java runtime of the Debian
- * package does not know what {@code update-ca-certificates} has added.
+ * Selects the certificate authorities that are trusted for TLS connections to a store. If the AWS
+ * settings name a CA bundle, only that bundle is trusted. Otherwise both Java's and the operating
+ * system's authorities are trusted. The latter are needed because the Java runtime in the Debian
+ * package does not see certificates added with {@code update-ca-certificates}.
  */
 final class TrustedCertificates {
 
-    /** Debian and Alpine; Red Hat; SUSE. */
+    /** The paths of the system CA bundle on Debian and Alpine, on Red Hat, and on SUSE. */
     private static final List<String> SYSTEM_BUNDLES =
             List.of(
                     "/etc/ssl/certs/ca-certificates.crt",

@@ -4,7 +4,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import io.ashlar.common.objects.Compression;
 
-/** Zstandard at its usual level. */
+/** Compresses backup data with Zstandard at its default level. */
 public final class ZstdCompression implements Compression {
 
     /** For {@link java.util.ServiceLoader}. */

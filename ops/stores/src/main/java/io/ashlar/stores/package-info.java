@@ -1,4 +1,7 @@
-/** What backups need of libraries: compression, and stores that are no directories. */
+/**
+ * The parts of the backup feature that need third-party libraries: Zstandard compression and the S3
+ * object store.
+ */
 @NullMarked
 package io.ashlar.stores;
 

@@ -33,8 +33,8 @@ public record OptionsFile(TextFile file, List<Line> lines) {
      * One option in the file.
      *
      * @param number the line number, starting at 1
-     * @param name in lower case, without leading dashes
-     * @param value without enclosing quotes
+     * @param name the option's name, in lower case and without leading dashes
+     * @param value the option's value, without enclosing quotes
      */
     public record Line(int number, String name, String value) {
 

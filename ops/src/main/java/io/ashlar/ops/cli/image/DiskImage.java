@@ -58,10 +58,10 @@ record DiskImage(Path file, String format, long bytes) {
     /**
      * Inspects an image.
      *
-     * @param givenFormat if empty, the format is detected, with raw as the fallback
+     * @param givenFormat the image's format; if empty, it is detected, with raw as the fallback
      * @throws StorageException {@code INVALID} if no format is given and the file is compressed or
-     *     refers to other files. A guest can write such a header to a raw disk to get a host file
-     *     read.
+     *     refers to other files. The latter is refused because a guest could write such a header to
+     *     its raw disk, and so make the import read a file of the host.
      */
     static DiskImage of(Tool qemuImg, Path name, Optional<String> givenFormat) {
         Path file = located(name);

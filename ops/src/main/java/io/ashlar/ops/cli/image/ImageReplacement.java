@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * Replaces an image file atomically. The new image is written in a temporary directory beside the
- * old one, under its final name, because some formats record their file name.
+ * old file, and then moved into place. It has its final file name from the start, because some
+ * formats store that name inside the image.
  */
 final class ImageReplacement {
 

@@ -19,12 +19,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Adds the blocks that a clone inherits to an exported image, by following the chain of parent
- * snapshots across the given devices.
+ * Completes the exported image of a clone with the blocks that the clone inherits from its parent
+ * snapshot. It follows the chain of parent snapshots, and reads them from the given offline
+ * devices.
  */
 final class InheritedExport {
 
-    /** A mirror that holds a parent snapshot, and the snapshot point in that mirror. */
+    /**
+     * A mirror that holds a parent snapshot, and the position in the mirror's write history at
+     * which that snapshot was taken.
+     */
     private record Source(DeviceInspector device, StoredMirror mirror, Cut cut) {}
 
     private final List<DeviceInspector> devices;
@@ -34,7 +38,10 @@ final class InheritedExport {
     private boolean unverified;
     private boolean behind;
 
-    /** The first device has the mirrors that are exported. */
+    /**
+     * Creates an instance. The first device holds the mirrors that are exported; parent snapshots
+     * may be on any of the devices.
+     */
     InheritedExport(List<DeviceInspector> devices) {
         this.devices = devices;
     }
@@ -95,9 +102,10 @@ final class InheritedExport {
     }
 
     /**
-     * Chooses the mirror to read a parent snapshot from. A mirror that left the in-sync set while
-     * the snapshot was being taken may hold an abandoned attempt, with older content. If the label
-     * does not say which attempt counts, the latest is used.
+     * Chooses the mirror to read a parent snapshot from. Taking a snapshot may need several
+     * attempts, and a mirror that left the in-sync set in between may hold an abandoned attempt,
+     * with older content. The clone's label normally identifies the successful attempt; if it does
+     * not, the latest attempt is used.
      */
     private Optional<Source> source(Origin origin, MirrorLabel clone, Lineage lineage) {
         List<Source> attempts = attempts(origin, clone);

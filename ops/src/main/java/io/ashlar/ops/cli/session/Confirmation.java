@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Asks for confirmation before an irreversible operation. Without a terminal, it confirms without
- * asking.
+ * Asks the user for confirmation before an irreversible operation. If there is no terminal, the
+ * operation proceeds without a question.
  *
- * @param prompt shows a question and returns the reply; empty if there is no terminal
+ * @param prompt a function that shows a question and returns the reply; empty if there is no
+ *     terminal
  */
 public record Confirmation(Optional<UnaryOperator<String>> prompt) {
 

@@ -32,11 +32,13 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The running {@code ashlar dev} processes of this user, for commands that name no metadata group.
+ * A registry of this user's running {@code ashlar dev} clusters. A command that is given no
+ * metadata group uses it to find one.
  *
- * <p>Each process keeps one file locked, so the kernel withdraws the entry however the process
- * ends. The file holds the group's addresses and the network in which they are valid: they are on
- * loopback, and a home directory may be shared by machines and containers.
+ * <p>Each {@code ashlar dev} process writes one file and keeps it locked. An entry counts only
+ * while it is locked, so it becomes invalid however the process ends. The file holds the group's
+ * loopback addresses, and identifies the machine and network namespace in which they are valid,
+ * because several machines or containers may share a home directory.
  */
 public final class DevClusters {
 
@@ -44,7 +46,7 @@ public final class DevClusters {
 
     private final Optional<Path> directory;
 
-    /** Without {@code HOME}, nothing is registered or found. */
+    /** Opens the registry. If {@code HOME} is not set, no cluster is registered or found. */
     public DevClusters(Map<String, String> environment) {
         directory =
                 Optional.ofNullable(environment.get("HOME"))
@@ -55,7 +57,7 @@ public final class DevClusters {
     /**
      * Lets other processes find a group until the result is closed or this process ends.
      *
-     * @param group as {@code host:port,host:port}
+     * @param group the addresses of the metadata peers, as {@code host:port,host:port}
      */
     public Closeable register(String group) throws IOException {
         Path parent = directory.orElseThrow(() -> new IOException("HOME is not set"));
@@ -113,7 +115,10 @@ public final class DevClusters {
         }
     }
 
-    /** The directory is checked after it is opened, so that it cannot be replaced in between. */
+    /**
+     * Reads all entries. The directory's permissions are checked after it is opened, so that it
+     * cannot be replaced between the check and the read.
+     */
     private static Map<Path, List<String>> entries(Path directory) throws IOException {
         try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
             if (!(stream instanceof SecureDirectoryStream<Path> files)
@@ -133,7 +138,8 @@ public final class DevClusters {
     }
 
     /**
-     * The lines of an entry; none unless only this user can write it and a process has its lock.
+     * Reads the lines of an entry. The result is empty if other users can write the file, or if no
+     * process holds its lock.
      */
     private static List<String> read(SecureDirectoryStream<Path> entries, Path name)
             throws IOException {

@@ -36,7 +36,9 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
         return CommandLine.ExitCode.SOFTWARE;
     }
 
-    /** Messages that quote a library may have line breaks. */
+    /**
+     * Returns an error's message on one line. A message that quotes a library may have line breaks.
+     */
     private static String oneLine(StorageException error) {
         return String.valueOf(error.getMessage()).replaceAll("\\s*\\R\\s*", " ");
     }
@@ -56,7 +58,8 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
     }
 
     /**
-     * Also searches the raw arguments, because parsing may have failed before the output option.
+     * Whether JSON output was requested. It also searches the raw arguments, because parsing may
+     * have failed before it reached the output option.
      */
     private boolean wantsJson(String... args) {
         return session.format() == OutputFormat.JSON || JSON.matcher(String.join(" ", args)).find();

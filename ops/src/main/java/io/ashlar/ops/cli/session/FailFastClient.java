@@ -9,9 +9,9 @@ import io.ashlar.metadata.api.Query;
 import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
- * A metadata client that fails a request as soon as the peers' states show that the group cannot
- * answer, instead of waiting for the timeout. The error for a command says whether it may still be
- * applied.
+ * A metadata client that fails a request as soon as a probe of the peers shows that the group
+ * cannot answer, instead of waiting for the timeout. If the request is a command, the error message
+ * says whether the group may still apply it later.
  */
 final class FailFastClient implements MetadataClient {
 

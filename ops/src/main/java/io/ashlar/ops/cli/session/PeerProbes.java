@@ -3,9 +3,9 @@ package io.ashlar.ops.cli.session;
 import io.ashlar.metadata.raft.PeerSurvey;
 
 /**
- * Shares probes of the metadata peers' states among the requests of one client, with one probe in
- * flight at a time. A finished probe is never reused, because in a daemon it may be months old.
- * Thread-safe.
+ * Lets the requests of one metadata client share a probe of the peers' states, so that at most one
+ * probe is in flight. A finished probe is never reused, because in a long-running daemon its result
+ * could be months old. Thread-safe.
  */
 final class PeerProbes {
 

@@ -16,15 +16,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A request to the metadata group that runs on its own thread. While it is slow, the calling thread
- * probes the peers, and gives up with the reason if the group cannot answer.
+ * Runs a request to the metadata group on a separate thread. If the answer is slow, the calling
+ * thread probes the metadata peers. If their states show that the group cannot answer, it stops
+ * waiting and reports the reason.
  */
 final class PendingRequest<A> {
 
     /** Most answers arrive within this time, and need no probe. */
     private static final Duration FAST_ANSWER = Duration.ofMillis(200);
 
-    /** The delay between probes. A group that looks healthy may have just lost its majority. */
+    /**
+     * The delay between probes. They are repeated because a group that looked healthy may just have
+     * lost its majority.
+     */
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     /**

@@ -20,8 +20,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The context of one invocation: the metadata group, the TLS files, and the format and destination
- * of results. The main thread sets it up during argument parsing.
+ * The context of one run of the {@code ashlar} command: the metadata group's addresses, the TLS
+ * files, and the format and destination of results. Commands use it to reach the cluster and to
+ * print. The main thread sets it up during argument parsing.
  */
 public final class Session implements ClusterAccess {
 
@@ -66,7 +67,10 @@ public final class Session implements ClusterAccess {
         group = () -> parseGroup(text);
     }
 
-    /** Sets the lookup that finds a group, in the same form, if none is configured. */
+    /**
+     * Sets the lookup that supplies the group's addresses, as {@code host:port,host:port}, if none
+     * are configured.
+     */
     public void fallback(Supplier<Optional<String>> lookup) {
         fallback = lookup;
     }

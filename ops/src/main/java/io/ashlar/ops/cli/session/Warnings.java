@@ -6,8 +6,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Prints each of a command's warnings once, to standard error. With JSON output they wait until the
- * command has succeeded, because programs parse the standard error of a failure. Thread-safe.
+ * Prints a command's warnings to standard error, each one only once. With JSON output, warnings are
+ * printed only after the command has succeeded, because programs parse the standard error of a
+ * failed command as JSON. Thread-safe.
  */
 public final class Warnings implements Consumer<String> {
     private final Session session;

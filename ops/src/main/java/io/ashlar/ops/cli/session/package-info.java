@@ -1,8 +1,8 @@
 /**
- * The state that all commands of one invocation share: the connection to the metadata group, the
- * output format and the terminal. This package prints results, warnings, progress and errors, and
- * prompts for confirmation. Its metadata client fails early, with the reason, if the group cannot
- * answer.
+ * The infrastructure that all {@code ashlar} subcommands use: the connection to the metadata group,
+ * the output format and the terminal. This package prints results, warnings, progress and errors,
+ * and prompts for confirmation. If the metadata group cannot answer, its client fails early and
+ * reports the reason.
  */
 @Internal
 @NullMarked
