@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Range locks for read-modify-write. From its read until its write has been submitted to the
- * extent, no other change of its blocks is submitted and no later read of them starts (H21).
- * Waiting requests resume in arrival order.
+ * Locks block ranges for read-modify-write operations. A lock is held from the operation's read
+ * until its write has been submitted to the extent. Meanwhile no other change of those blocks is
+ * submitted, and no later read of them starts (protocol.md, H21). Waiting requests resume in
+ * arrival order.
  */
 final class BlockLocks {
 
-    /** The block range of a request, numbered in arrival order. */
+    /** The block range of a request, with a number that gives the request's arrival order. */
     record Held(long number, long first, long end) {
 
         boolean isBefore(Held later) {
@@ -27,7 +28,10 @@ final class BlockLocks {
     private boolean resuming;
     private boolean released;
 
-    /** Runs {@code action}, which submits a change, once no earlier change overlaps it. */
+    /**
+     * Runs {@code action}, which submits a change, once no earlier change of these blocks holds a
+     * lock or is waiting.
+     */
     void pass(long first, long end, Runnable action) {
         if (idle()) {
             action.run();

@@ -10,14 +10,18 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Answers a block status request by querying the mirrors in growing steps. The step grows while few
- * runs are found, so a large, mostly empty volume needs few queries, and a fragmented one needs no
- * large queries. The result begins at the start of the range and may end early. Runs on the
- * volume's loop.
+ * Answers a block status request with a series of queries to the mirrors. The first query is small,
+ * and each further one covers a larger range, until enough runs of blocks with the same status are
+ * found. A large, mostly empty volume thus needs few queries, and a fragmented one needs no large
+ * queries. The result begins at the start of the requested range, but may not reach its end. Runs
+ * on the volume's loop.
  */
 final class BlockStatusScan implements Reply<byte[]> {
 
-    /** Returns one {@code PageImage} kind per block. */
+    /**
+     * Answers one query with the status of each block, as a {@code PageImage} kind such as data or
+     * hole.
+     */
     interface Source {
         void survey(long first, int count, Reply<byte[]> reply);
     }
@@ -56,7 +60,10 @@ final class BlockStatusScan implements Reply<byte[]> {
         new BlockStatusScan(source, FIRST_BLOCKS, offset, length, reply).ask();
     }
 
-    /** Starts a scan with the largest step, for results that are expected to be sparse. */
+    /**
+     * Starts a scan whose first query already has the largest size, for results that are expected
+     * to have few runs.
+     */
     static void beginWide(Source source, long offset, long length, Reply<List<Allocation>> reply) {
         new BlockStatusScan(source, MAX_BLOCKS, offset, length, reply).ask();
     }

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Provides byte-granular I/O on top of a volume's whole blocks, and encrypts and decrypts them. A
- * partial block is written by read-modify-write, which no other change or later read of that block
- * can overtake. Runs on the volume's loop.
+ * Provides byte-granular I/O on top of a volume's whole blocks, and encrypts and decrypts the
+ * blocks. A partial block is written by read-modify-write. Other changes and later reads of that
+ * block wait until the write has been submitted. Runs on the volume's loop.
  */
 public final class ByteAccess {
 
@@ -48,7 +48,10 @@ public final class ByteAccess {
         locks.read(first, end, () -> volume.read(first, (int) (end - first), blocks));
     }
 
-    /** Returns {@code length} bytes starting at {@code from}, without a copy if that is all. */
+    /**
+     * Returns {@code length} bytes starting at {@code from}. If that is the whole array, it is
+     * returned without a copy.
+     */
     static byte[] slice(byte[] read, int from, int length) {
         boolean whole = from == 0 && length == read.length;
         return whole ? read : Arrays.copyOfRange(read, from, from + length);
@@ -120,7 +123,10 @@ public final class ByteAccess {
         };
     }
 
-    /** Zeros a range. Whole blocks become a record without data; unaligned ends become writes. */
+    /**
+     * Zeros a range. The whole blocks are zeroed by a journal record that carries no data, and the
+     * unaligned ends by ordinary writes.
+     */
     public void zero(long offset, long length, boolean trim, boolean fua, Reply<Done> reply) {
         long first = Blocks.covering(offset);
         long end = (offset + length) >>> Blocks.SHIFT;
@@ -142,16 +148,20 @@ public final class ByteAccess {
         }
     }
 
-    /** Finds the blocks that hold inherited data, relative to {@code first}. */
+    /**
+     * Finds the blocks whose data the clone still inherits from its origin snapshot. Bit 0 of the
+     * result stands for block {@code first}.
+     */
     void findInherited(long first, int count, Reply<BitSet> reply) {
         locks.read(first, first + count, () -> volume.findInherited(first, count, reply));
     }
 
     /**
-     * Copies inherited blocks into the clone, which has the same key as its origin. Clients are not
-     * blocked during the read; blocks that they change meanwhile are skipped.
+     * Copies inherited blocks into the clone. They are not re-encrypted, because a clone has the
+     * same key as its origin snapshot. Clients are not blocked while the blocks are read, and
+     * blocks that they change meanwhile are skipped.
      *
-     * @param data the blocks to copy, relative to the first
+     * @param data the blocks to copy; bit 0 stands for block {@code first}
      */
     void copyInherited(long first, int count, BitSet data, Reply<Done> reply) {
         volume.read(
@@ -201,26 +211,35 @@ public final class ByteAccess {
                 volume.write(first + at, blocks.slice(at, count), false, all.part()));
     }
 
-    /** Makes every acknowledged write durable. For clients only: it reports a loss (P5). */
+    /**
+     * Makes every acknowledged write durable. Call it only for a client's flush, because that flush
+     * counts as having told a client about lost unflushed writes (P5).
+     */
     public void flush(Reply<Done> reply) {
         volume.flush(reply);
     }
 
-    /** Flushes on the server's own behalf. This does not count as reporting a loss to a client. */
+    /**
+     * Flushes on the server's own behalf. Unlike a client's flush, this does not count as having
+     * told a client about lost writes.
+     */
     void flushInternal(Reply<Done> reply) {
         volume.flushExtents(reply);
     }
 
     /**
-     * Replies once no earlier request can take effect after a later one (P3). Earlier changes are
-     * already ordered, or hold locks on their blocks (H21). It remains to confirm that no later
-     * coordinator was serving the volume when this was called.
+     * Replies once no earlier request can take effect after a later one (P3). Earlier changes on
+     * this server are already ordered, or hold locks on their blocks (H21). So this method only has
+     * to confirm that no newer coordinator was serving the volume when it was called.
      */
     public void settle(Reply<Done> reply) {
         volume.confirm(() -> reply.done(Done.DONE));
     }
 
-    /** Returns the block status of a range. The runs begin at its start and may end early. */
+    /**
+     * Returns the block status of a range. The runs begin at the start of the range, but may not
+     * reach its end.
+     */
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         long first = offset >>> Blocks.SHIFT;
         long end = Blocks.covering(offset + length);

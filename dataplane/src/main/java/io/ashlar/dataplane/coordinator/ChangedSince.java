@@ -12,9 +12,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Finds, for each extent, the seq above which a snapshot's blocks have changed since an earlier
- * mark. If part of the extent's history was lost in between, the affected blocks are unknown, so
- * all blocks count as changed.
+ * Determines which blocks of a snapshot have changed since an earlier snapshot, which is given as a
+ * {@code SnapshotMark}. For each extent it finds the sequence number (seq) of the earlier snapshot;
+ * blocks with a higher seq have changed. If the extent may have lost writes that the earlier
+ * snapshot contained, the affected blocks are unknown, so all blocks of the extent count as
+ * changed.
  */
 final class ChangedSince {
 
@@ -28,7 +30,10 @@ final class ChangedSince {
         this.since = since;
     }
 
-    /** Returns the seq of the mark; empty if every block counts as changed. */
+    /**
+     * Returns the seq of the earlier snapshot in this extent; empty if every block counts as
+     * changed.
+     */
     OptionalLong after(int extent) {
         Optional<SnapshotMark.Place> place = since.of(extent);
         if (place.isEmpty() || place.get().seq() > snapshot.cuts().get(extent).seq()) {
@@ -48,7 +53,8 @@ final class ChangedSince {
         if (row.lossyActivations() == 0 || shares(then, history)) {
             return true;
         }
-        // The first entry merges old epochs, lossy or not, so use the list of losses instead.
+        // The first history entry stands for several old epochs, whether or not they lost writes.
+        // Skip it: the list of losses was checked above.
         return row.lossesRecorded() && shares(then, history.subList(1, history.size()));
     }
 
@@ -57,9 +63,11 @@ final class ChangedSince {
     }
 
     /**
-     * Classifies blocks as changed to data, changed to zeros, or unchanged (a hole).
+     * Classifies each block as changed to data, changed to zeros, or unchanged (reported as a
+     * hole).
      *
-     * @param kinds the status that a mirror reported for the blocks changed {@code after}
+     * @param kinds the block status that a mirror reported for the blocks with a seq above {@code
+     *     after}
      */
     static byte[] changes(OptionalLong after, byte[] kinds) {
         byte absent = after.isPresent() ? PageImage.HOLE : PageImage.ZERO;

@@ -5,13 +5,19 @@ import io.ashlar.dataplane.message.ToMirror;
 import io.ashlar.metadata.api.Command;
 import io.ashlar.metadata.model.ExtentFlush;
 
-/** The clock, network and metadata access of a coordinator. Called on the volume's thread. */
+/**
+ * Gives a coordinator access to the clock, the network and the metadata group. Called on the
+ * volume's thread.
+ */
 public interface CoordinatorPort {
 
     /** The monotonic clock, in nanoseconds. */
     long now();
 
-    /** Returns the loop's record of other servers and of its own pauses. The default is empty. */
+    /**
+     * Returns the record of when the event loop last heard from each server, and of when the loop
+     * itself was paused. The default implementation returns an empty record.
+     */
     default Liveness liveness() {
         return new Liveness();
     }
@@ -28,8 +34,8 @@ public interface CoordinatorPort {
     void propose(Command.MemberChange change);
 
     /**
-     * Reports a completed flush. It reaches the metadata group within seconds, if that is
-     * available.
+     * Reports a completed flush. The report reaches the metadata group within seconds, if the group
+     * is available.
      */
     default void flushed(ExtentFlush flush) {}
 
@@ -37,8 +43,9 @@ public interface CoordinatorPort {
     void taken(Command.SnapshotTaken snapshot);
 
     /**
-     * Reports this volume's stage in a group snapshot. {@code VolumeCoordinator.advanced} is called
-     * as soon as all volumes have reached it, or {@code givenUp} if the group is aborted.
+     * Reports the stage that this volume has reached in a group snapshot. {@code
+     * VolumeCoordinator.advanced} is called as soon as all volumes of the group have reached that
+     * stage, or {@code givenUp} if the group snapshot is aborted.
      */
     void advance(Command.AdvanceSnapshot step);
 

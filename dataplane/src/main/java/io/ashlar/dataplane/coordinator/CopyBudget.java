@@ -26,8 +26,8 @@ public final class CopyBudget {
     /**
      * Creates a full bucket.
      *
-     * @param bytesPerSecond at least 1
-     * @param now nanoseconds of the monotonic clock
+     * @param bytesPerSecond the rate, at least 1
+     * @param now the time of the monotonic clock, in nanoseconds
      */
     public CopyBudget(long bytesPerSecond, long now) {
         this.bytesPerSecond = bytesPerSecond;
@@ -36,7 +36,7 @@ public final class CopyBudget {
         this.refilledAt = now;
     }
 
-    /** Changes the rate. Existing credit or debt is kept. */
+    /** Changes the rate. The current token balance, positive or negative, is kept. */
     public void rate(long bytes, long now) {
         if (bytes != bytesPerSecond) {
             refill(now);
@@ -50,14 +50,15 @@ public final class CopyBudget {
         refilledAt = now;
     }
 
-    /** Whether there is any credit. */
+    /** Whether the bucket has any tokens. */
     public boolean any(long now) {
         refill(now);
         return tokens > 0;
     }
 
     /**
-     * Takes tokens if there is any credit. The balance may go negative, which delays the next copy.
+     * Takes tokens for {@code bytes} unless the bucket is empty. The balance may go negative, which
+     * delays the next copy.
      */
     public boolean take(long bytes, long now) {
         if (!any(now)) {

@@ -29,10 +29,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Coordinates one extent under one epoch: it runs the takeover (protocol.md, "Takeover"), then
- * serves requests until it steps down. It runs on the volume's thread and is deterministic.
+ * Coordinates one extent during one epoch. It first runs the takeover (protocol.md, "Takeover"),
+ * and then serves requests until it steps down. It runs on the volume's thread and is
+ * deterministic.
  *
- * <p>Its replies satisfy P1 to P4. After stepping down it sends no replies.
+ * <p>Its replies satisfy the replication, single-coordinator, linearizability and flush guarantees
+ * (P1 to P4 in protocol.md). After stepping down it sends no replies.
  */
 final class ExtentCoordinator implements Writes.Listener {
 
@@ -64,9 +66,9 @@ final class ExtentCoordinator implements Writes.Listener {
     /**
      * Starts the takeover.
      *
-     * @param origin the volume's origin, if it is a clone
-     * @param firstBlock the extent's first block in the volume
-     * @param resign makes the whole volume step down when this extent does
+     * @param origin the snapshot from which the volume inherits blocks, if it is a clone
+     * @param firstBlock the number of the extent's first block within the volume
+     * @param resign the callback that makes the whole volume step down when this extent does
      */
     ExtentCoordinator(
             ExtentState state,
@@ -92,7 +94,7 @@ final class ExtentCoordinator implements Writes.Listener {
         return phase == Phase.ACTIVE;
     }
 
-    /** Whether it needs no ticks. */
+    /** Whether the extent is idle, so that calls of {@code tick} can be skipped. */
     boolean quiescent() {
         return quiescent;
     }
@@ -132,8 +134,9 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Whether the extent's row should be polled: mirrors are being added or retired, or a required
-     * mirror is missing and an operator may have issued an override.
+     * Whether the extent's metadata row should be polled. That is the case while mirrors are being
+     * added or retired, and while a required mirror is missing, because an operator may then have
+     * issued an override.
      */
     boolean unsettled() {
         return phase == Phase.TAKING_OVER
@@ -143,10 +146,11 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Applies the mirror placement that was read under this coordinator's own epoch. It is skipped
-     * while a proposal is in flight, because that may change the row.
+     * Applies a mirror placement that was read from the metadata during this coordinator's own
+     * epoch. The placement is ignored while a proposal is in flight, because the proposal may
+     * change the extent's row.
      *
-     * @param found sessions for the mirrors that are new
+     * @param found the sessions for the mirrors that the placement adds
      */
     void replanned(ExtentRow read, List<MirrorSession> found) {
         stepDownIfRolledBack(read.flushed().seq());
@@ -243,7 +247,10 @@ final class ExtentCoordinator implements Writes.Listener {
         whenActive(() -> reads.submit(PendingRead.ofKinds(range, reply)));
     }
 
-    /** Whether the extent was never written. After a loss, the last seq does not prove that. */
+    /**
+     * Whether the extent was never written. After a loss of writes this is always false, because a
+     * last seq of 0 then no longer shows that nothing was written.
+     */
     boolean blank() {
         return active()
                 && writes.lastSeq() == 0
@@ -277,7 +284,7 @@ final class ExtentCoordinator implements Writes.Listener {
         reads.standAlone();
     }
 
-    /** Whether it may have changes that are not durable. */
+    /** Whether the extent may have changes that are not durable. */
     boolean needsFlush() {
         return !flushes.canBeSkipped();
     }
@@ -402,8 +409,8 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Runs after every event and resumes waiting work; the handlers only record state. Commits come
-     * first, because reads, flushes and resyncs wait for them.
+     * Resumes waiting work after every event; the event handlers themselves only record state.
+     * Commits come first, because reads, flushes and resyncs wait for them.
      */
     private void settle() {
         if (phase != Phase.ACTIVE) {
@@ -454,11 +461,12 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Steps down if this process was rolled back. A machine that is restored with its memory
-     * resumes this epoch at an earlier seq. It would reuse positions and copy its old blocks over
-     * newer ones (H35).
+     * Steps down if this process was rolled back. A virtual machine that is restored together with
+     * its memory resumes this epoch at an earlier seq. Its coordinator would reuse seqs and copy
+     * its old blocks over newer ones (H35).
      *
-     * @param seenElsewhere a seq of this or an earlier epoch, from the metadata or from a mirror
+     * @param seenElsewhere a seq of this or an earlier epoch that the metadata or a mirror has
+     *     reported
      * @return whether the coordinator has stepped down
      */
     private boolean stepDownIfRolledBack(long seenElsewhere) {
@@ -470,7 +478,10 @@ final class ExtentCoordinator implements Writes.Listener {
         return phase == Phase.DOWN;
     }
 
-    /** Resends what a reconnected member missed. A member that has lost data must leave instead. */
+    /**
+     * Resends the writes and flushes that a reconnected member missed. A member that has lost data
+     * is marked for removal from the in-sync set instead.
+     */
     private void memberReconnected(MirrorSession session) {
         if (lostData(session)) {
             membership.mustLeave(session);
@@ -613,8 +624,9 @@ final class ExtentCoordinator implements Writes.Listener {
     }
 
     /**
-     * Clears a member's stale list: its content at activation is the extent's content. Only blocks
-     * that a {@link ForcedPromotion} could not read can still be on that list.
+     * Clears a member's list of stale blocks, because a member's content at activation is by
+     * definition the extent's content. Only blocks that a {@link ForcedPromotion} could not read
+     * can still be on that list.
      */
     private void clearStaleBlocks(MirrorSession member, Position last) {
         if (!member.stale().isEmpty()) {
@@ -632,7 +644,8 @@ final class ExtentCoordinator implements Writes.Listener {
             }
             case ACTIVE -> {
                 if (membership.allMustLeave()) {
-                    // The next epoch chooses the survivor and never reuses a position (P5).
+                    // Step down: the takeover of the next epoch chooses the mirror to continue
+                    // with, and never reuses a position (P5).
                     stepDown("every in-sync mirror failed or lost unflushed data");
                     return;
                 }

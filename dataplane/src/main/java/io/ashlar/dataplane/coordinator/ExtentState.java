@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state that the components of one {@link ExtentCoordinator} share: the extent's last known
- * metadata row, the mirror sessions, and the set of required mirrors.
+ * metadata row, the sessions with its mirrors, and the required mirrors, which must acknowledge
+ * every write.
  */
 final class ExtentState {
 
@@ -36,13 +37,19 @@ final class ExtentState {
     /** The sessions with all mirrors of the extent, in sync or not. */
     private final Map<MirrorId, MirrorSession> sessions = new LinkedHashMap<>();
 
-    /** Resync targets that are not members yet, but are already required (H1). */
+    /**
+     * Resync targets that are not in the in-sync set yet, but must already acknowledge every write
+     * (H1).
+     */
     private final Set<MirrorId> joining = new LinkedHashSet<>();
 
     /** The row as last read from the metadata group. */
     private ExtentRow row;
 
-    /** Derived from the three fields above. The list is replaced, never modified. */
+    /**
+     * The required mirrors, derived from {@code sessions}, {@code joining} and {@code row}. The
+     * list is replaced, never modified.
+     */
     private List<MirrorSession> required = List.of();
 
     /** Whether mirrors may hold snapshot points. Once set, it stays set for the epoch. */
@@ -163,7 +170,10 @@ final class ExtentState {
         return row.retiring().contains(session.mirror());
     }
 
-    /** Whether the mirror is or should become a member. A retiring one joins only if needed. */
+    /**
+     * Whether the mirror is or should become a member of the in-sync set. A retiring mirror should
+     * join only if there are too few other members.
+     */
     boolean wanted(MirrorSession session) {
         return member(session) || (has(session) && (!retiring(session) || !enoughNonRetiring()));
     }

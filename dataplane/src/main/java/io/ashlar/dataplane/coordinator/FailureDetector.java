@@ -3,9 +3,16 @@ package io.ashlar.dataplane.coordinator;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * Decides how long one extent waits for a mirror (protocol.md, "Failure detection"): briefly if its
- * process has ended, until the silence limit if its server sends nothing, and until the slow limit
- * if the server is only busy. Time in which the coordinator's loop was paused does not count.
+ * Decides how long the coordinator of one extent waits for a mirror that does not reply
+ * (protocol.md, "Failure detection"). The timeout depends on the state of the mirror's server:
+ *
+ * <ul>
+ *   <li>If its process has ended, the short {@code Timing.linkGrace} applies.
+ *   <li>If it sends nothing at all, {@code Timing.silenceLimit} applies.
+ *   <li>If it is alive but busy, the long {@code Timing.slowLimit} applies.
+ * </ul>
+ *
+ * <p>Time in which the coordinator's own event loop was paused does not count.
  */
 final class FailureDetector {
 
@@ -19,7 +26,7 @@ final class FailureDetector {
         this.liveness = liveness;
     }
 
-    /** Returns the instant before which a request has exceeded the slow limit. */
+    /** Returns a cutoff time: a request that was sent before it has exceeded the slow limit. */
     long slowSince() {
         return liveness.ago(timing.slowLimit(), state.now());
     }
@@ -56,8 +63,9 @@ final class FailureDetector {
 
     /**
      * Whether a takeover that began at {@code startedAt} should keep waiting for a member's reply
-     * to the fence. Waiting preserves redundancy; safety does not need it. A server with a live
-     * metadata session gets longer, because its mirror may be waiting out an older read lease.
+     * to the fence. Waiting avoids dropping a healthy mirror from the in-sync set; correctness does
+     * not depend on it. A server with a live metadata session is given more time, because its
+     * mirror may be waiting for an older read lease to expire.
      */
     boolean mayStillAnswer(MirrorSession session, long startedAt) {
         long now = state.now();
@@ -92,7 +100,10 @@ final class FailureDetector {
         return !session.local() && liveness.silent(session.server(), time, state.now());
     }
 
-    /** Whether the loop has run for more than {@code limit} within the last {@code waited}. */
+    /**
+     * Whether a wait of {@code waited} nanoseconds exceeds {@code limit}, not counting pauses of
+     * the event loop.
+     */
     private boolean exceeds(long waited, long limit) {
         if (waited <= limit) {
             return false;

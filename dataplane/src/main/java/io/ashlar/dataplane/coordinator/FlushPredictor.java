@@ -1,12 +1,16 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Predicts a client's next flush. Databases tend to flush after a fixed number of changes, usually
- * one. A wrong prediction costs one sync and stops predictions until the pattern repeats.
+ * Predicts when a client will flush next, so that the flush can be sent to the mirrors in advance.
+ * Databases tend to flush after a fixed number of changes, usually one. A wrong prediction costs
+ * one unneeded sync, and stops predictions until the pattern repeats.
  */
 final class FlushPredictor {
 
-    /** The number of consecutive flush intervals that must equal the interval before them. */
+    /**
+     * How many times in a row the number of changes between two flushes must repeat before flushes
+     * are predicted.
+     */
     private static final int MIN_REPEATS = 3;
 
     private long flushedSeq;

@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tracks an extent's flushes (P4). A flush completes when every change that had a seq on its
- * arrival is committed and durable on every required mirror. A mirror that becomes required
- * meanwhile must answer it too.
+ * Tracks an extent's flushes (protocol.md, P4). A flush covers every change that already had a
+ * sequence number (seq) when the flush arrived. It completes when those changes are committed and
+ * durable on every required mirror, including any mirror that becomes required meanwhile.
  *
- * <p>Flushes that cover the same changes share one round trip. A predicted flush is sent right
- * after its last change.
+ * <p>Flushes that cover the same changes share one round trip. If {@code FlushPredictor} expects a
+ * flush after a change, that flush is sent right after the change, before the client asks for it.
  */
 final class Flushes {
 
@@ -30,7 +30,8 @@ final class Flushes {
             long through, Set<MirrorId> answered, List<Reply<Done>> replies, long askedAt) {}
 
     /**
-     * The value before the first flush, when an earlier coordinator's writes may not be durable.
+     * The value of {@code durable} before the first flush, when an earlier coordinator's writes may
+     * not be durable.
      */
     private static final long NOTHING = -1;
 
@@ -44,7 +45,8 @@ final class Flushes {
     /**
      * Creates the tracker.
      *
-     * @param readLeasesValid true if no later coordinator can have acknowledged a write
+     * @param readLeasesValid a check that all read leases are valid, which means that no newer
+     *     coordinator can have acknowledged a write
      */
     Flushes(ExtentState state, Writes writes, BooleanSupplier readLeasesValid) {
         this.state = state;
@@ -53,8 +55,9 @@ final class Flushes {
     }
 
     /**
-     * Submits a flush. An earlier flush is reused only while the read leases are valid, because a
-     * later coordinator may otherwise have acknowledged writes since.
+     * Submits a flush. It shares the result of an earlier flush only while the read leases are
+     * valid. Without them, a newer coordinator may have acknowledged writes that the earlier flush
+     * does not cover.
      */
     void submit(Reply<Done> reply) {
         long through = writes.lastSeq();
@@ -154,7 +157,9 @@ final class Flushes {
     }
 
     /**
-     * Reports the flush. An earlier coordinator's change gets epoch 0: members may differ in it.
+     * Reports the flushed position to the metadata group. If an earlier coordinator made the last
+     * flushed change, the epoch is reported as 0, because members may hold that change under
+     * different epochs.
      */
     private void report() {
         long epoch = durable >= writes.firstSeq() ? state.epoch : 0;

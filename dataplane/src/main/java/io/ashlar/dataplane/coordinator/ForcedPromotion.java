@@ -10,20 +10,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Promotes a stale mirror that an operator's override has chosen (P6). Its stale blocks become the
- * extent's content.
+ * Turns an out-of-date mirror into the extent's authoritative copy, after an operator has chosen it
+ * with an override (protocol.md, P6). The mirror's stale blocks become the extent's content.
  *
  * <ol>
- *   <li>Each stale block is copied onto itself under the next seq. This clears its stale mark and
- *       makes other mirrors, which may hold newer data under a lower seq, resync it.
- *   <li>The mirror is flushed. Only then may the activation be proposed.
+ *   <li>Each stale block is rewritten with its own data under the next sequence number (seq). This
+ *       clears its stale mark. It also makes other mirrors resync the block, although they may hold
+ *       newer data under a lower seq.
+ *   <li>The mirror is flushed. Only then may the extent's activation be proposed.
  * </ol>
  *
- * <p>After a crash, the next takeover finds the remaining blocks stale and gives them the same seq.
+ * <p>After a crash, the next takeover finds the remaining blocks still stale, and gives them the
+ * same seq.
  *
- * <p>An unreadable block keeps its old seq. So does a block that a clone inherits, because a new
- * seq would make it the clone's own. After a crash these blocks cannot be identified, so the
- * promotion of a clone never counts as {@link #complete}.
+ * <p>Two kinds of blocks keep their old seq: unreadable blocks, and blocks that a clone inherits,
+ * because a new seq would end their inheritance. After a crash the inherited blocks cannot be
+ * identified, so the promotion of a clone never counts as {@link #complete}.
  */
 final class ForcedPromotion {
 
@@ -67,7 +69,7 @@ final class ForcedPromotion {
         return durable;
     }
 
-    /** Whether every stale block now counts as changed. */
+    /** Whether every stale block has received a new seq, so that other mirrors will resync it. */
     boolean complete() {
         return complete;
     }

@@ -16,16 +16,19 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * One volume's side of a crash-consistent snapshot of several volumes (protocol.md, "Snapshots").
+ * Performs one volume's part in a group snapshot, which is a crash-consistent snapshot of several
+ * volumes (protocol.md, "Snapshots").
  *
  * <ol>
- *   <li>It reports that it is ready.
- *   <li>When all volumes are ready, it holds back new changes and reports that.
- *   <li>When all volumes hold, it sets its snapshot point and releases the changes.
+ *   <li>The volume reports to the metadata group that it is ready.
+ *   <li>When all volumes are ready, it holds back new changes, and reports that it does so.
+ *   <li>When all volumes are holding back changes, it sets its snapshot point and releases its
+ *       changes.
  * </ol>
  *
- * <p>After {@link #MAX_HOLD} it releases the changes without a snapshot point and aborts the group.
- * It sets no snapshot point later, even if it then learns that all volumes were holding.
+ * <p>If it has held changes back for {@link #MAX_HOLD}, it releases them without setting a snapshot
+ * point, and aborts the group snapshot. It then never sets that snapshot point, even if it later
+ * learns that all volumes were holding back changes.
  */
 final class GroupSnapshots {
 
@@ -44,8 +47,9 @@ final class GroupSnapshots {
     /**
      * Creates the participant.
      *
-     * @param possible whether a snapshot could be taken now; polled while one is due
-     * @param cut sets the snapshot point
+     * @param possible a check whether a snapshot could be taken now; it is polled while the
+     *     snapshot is due
+     * @param cut the action that sets the snapshot point
      */
     GroupSnapshots(
             VolumeId volume,
@@ -67,7 +71,8 @@ final class GroupSnapshots {
         SnapshotGroup group = row.group().orElseThrow();
         switch (group.stage()) {
             case PLANNED, READY -> advance(row.id(), Stage.READY);
-            // Changes resumed when the previous coordinator ended, so the common instant is gone.
+            // Writes resumed when the previous coordinator ended, so the volumes can no longer be
+            // captured at the same instant.
             case HOLDING -> giveUp(row.id(), "the volume's coordinator has changed");
             case CUT, TAKEN -> {}
         }
@@ -98,7 +103,8 @@ final class GroupSnapshots {
         for (SnapshotId id : List.copyOf(due)) {
             if (possible.test(id)) {
                 due.remove(id);
-                // The timeout counts from the first group, because clients have waited since then.
+                // If several group snapshots overlap, the timeout counts from the first, because
+                // clients have waited since then.
                 holding.put(id, holding.values().stream().min(Long::compare).orElseGet(port::now));
                 extents.forEach(extent -> extent.hold(true));
                 advance(id, Stage.HOLDING);

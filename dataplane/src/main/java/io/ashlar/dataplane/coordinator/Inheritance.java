@@ -14,13 +14,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which blocks of one extent a clone inherits from its origin: all that were never changed.
- * After a takeover the members list their changed blocks. From then on, each commit adds to the
- * list.
+ * Tracks which blocks of one extent a clone still inherits from its origin snapshot. These are the
+ * blocks that the clone has never changed. After a takeover, the members of the in-sync set list
+ * their changed blocks. From then on, each committed change adds its blocks to the result.
  *
- * <p>A member also lists blocks that it has lost, changed or not, so only the intersection of all
- * lists counts. A list may include an uncommitted change, so it is used only once all changes that
- * had a seq on its arrival are committed.
+ * <p>A member also lists blocks that it has lost, even unchanged ones, so a block counts as changed
+ * only if all members list it. A list may also include an uncommitted change. The result is
+ * therefore used only after all changes that were in flight when the last list arrived have
+ * committed.
  */
 final class Inheritance {
 
@@ -47,7 +48,7 @@ final class Inheritance {
         this.own = new OwnBlocks(state.label.extentBlocks());
     }
 
-    /** Whether it waits for the members' lists. */
+    /** Whether the members' lists of changed blocks are still outstanding. */
     boolean listing() {
         return !listed && !over;
     }
@@ -81,7 +82,10 @@ final class Inheritance {
         asked.remove(session);
     }
 
-    /** Returns true if the reply was expected here. {@code lastSeq} is the newest change's seq. */
+    /**
+     * Handles a member's list of changed blocks, and returns true if this object had requested it.
+     * {@code lastSeq} is the seq of the extent's newest change.
+     */
     boolean received(MirrorSession session, MirrorReply.Changed reply, long lastSeq) {
         if (!asked.remove(session, reply.id())) {
             return false;

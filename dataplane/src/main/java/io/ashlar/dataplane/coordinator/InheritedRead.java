@@ -7,8 +7,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of one read or block status query that a clone serves from its origin. The set of blocks
- * is fixed when the read is sent: the read may see later writes to other blocks, but not to these.
+ * The part of one read or block status query that a clone serves from its origin snapshot. The set
+ * of inherited blocks is fixed when the read is sent. The read may return later writes to the
+ * clone's own blocks, but for the inherited blocks it always returns the origin's data.
  */
 final class InheritedRead {
 

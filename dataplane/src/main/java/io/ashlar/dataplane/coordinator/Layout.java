@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Maps a volume's blocks to extents, and splits ranges at extent boundaries and a maximum length.
+ * Maps a volume's blocks to extents. It splits a block range into pieces that each lie within one
+ * extent and do not exceed a given length.
  */
 final class Layout {
 

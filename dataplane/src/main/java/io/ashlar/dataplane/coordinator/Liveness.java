@@ -7,16 +7,20 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records when one event loop last received data from each linked server, and when the loop itself
- * was paused (protocol.md, "Failure detection"). The loop's coordinators share it. Times are
- * nanoseconds of a monotonic clock. It affects only when a mirror is removed, never safety.
+ * Records, for one event loop, when data last arrived from each linked server, and when the loop
+ * itself was paused (protocol.md, "Failure detection"). All coordinators on the loop share one
+ * instance. Times are nanoseconds of a monotonic clock. These records decide only how soon an
+ * unresponsive mirror is removed from the in-sync set; correctness does not depend on them.
  */
 public final class Liveness {
 
     /** Any delay of the loop beyond this counts as a pause. */
     private static final long TOLERATED_DELAY = Duration.ofMillis(200).toNanos();
 
-    /** Pauses are at least the tolerated delay apart, so this many cover 12 s of running time. */
+    /**
+     * The number of pauses to remember. Pauses are at least {@code TOLERATED_DELAY} apart, so this
+     * many cover 12 s of running time.
+     */
     private static final int MAX_PAUSES = 64;
 
     private enum State {
@@ -106,7 +110,10 @@ public final class Liveness {
         return link == null || link.heardAt - ago(time, now) < 0;
     }
 
-    /** Returns the instant since which the loop has run for {@code time}, not counting pauses. */
+    /**
+     * Returns the instant that lies {@code time} before {@code now}, not counting pauses of the
+     * loop.
+     */
     long ago(long time, long now) {
         long then = (paused(now) ? dueAt + TOLERATED_DELAY : now) - time;
         for (Pause pause : pauses) {

@@ -8,13 +8,14 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * Decides when a loss of unflushed writes counts as reported to all clients (P5).
+ * Decides when all clients count as having been told that unflushed writes were lost (protocol.md,
+ * P5).
  *
- * <p>A client that reconnects after a power failure, perhaps to another server, cannot be told from
- * a new client. So while the extent rows mark a loss as unreported, {@code forward.FailoverVolume}
- * fails the first flush of every client. The loss counts as reported once a client has flushed and
- * the volume has been served for {@link Timing#LOSS_GRACE}. A client may be told twice, or be told
- * although it lost nothing.
+ * <p>A client that reconnects after a power failure, perhaps to another server, cannot be
+ * distinguished from a new client. So while the extents' metadata rows mark a loss as unreported,
+ * {@code forward.FailoverVolume} fails the first flush of every client. The loss counts as reported
+ * once a client has flushed and the volume has been served for {@link Timing#LOSS_GRACE}. A client
+ * may therefore see the error twice, or see it although it lost nothing.
  */
 final class LossReport {
 
@@ -43,7 +44,8 @@ final class LossReport {
     }
 
     /**
-     * Proposes to record the loss as reported once that is due, and retries until the rows show it.
+     * Once the loss counts as reported, proposes to record that in the metadata. It repeats the
+     * proposal until the extents' rows show the change.
      */
     void tick(Supplier<Collection<ExtentRow>> current, long epoch) {
         long now = port.now();

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes an extent's in-sync set, one proposal at a time. It removes members that are failed,
- * unreachable, slow or retiring, and adds mirrors that have caught up (protocol.md, "The in-sync
- * set", H1, H20).
+ * Changes an extent's in-sync set by sending proposals to the metadata group, one at a time. It
+ * removes members that have failed or are unreachable, slow or retiring, and adds mirrors that have
+ * caught up (protocol.md, "The in-sync set", H1, H20).
  */
 final class Membership {
 
@@ -40,7 +40,10 @@ final class Membership {
     /** Members whose removal waits for a fresh reply from another member. */
     private final Map<MirrorId, Due> leaving = new HashMap<>();
 
-    /** The reason for a removal, and the time since which only a fresh reply is missing. */
+    /**
+     * A pending removal: its reason, and the time at which it became due. Another member must
+     * answer a request sent after that time before the removal is proposed.
+     */
     private record Due(LeaveReason why, long since) {}
 
     Membership(ExtentState state, Writes writes, Flushes flushes) {
@@ -93,8 +96,9 @@ final class Membership {
     }
 
     /**
-     * Proposes at most one removal, if one is due and safe. A remaining member must have replied
-     * after the reason arose, because it may have died since its last reply (H22).
+     * Proposes at most one removal, if one is due and safe. A member that stays in the set must
+     * first reply after the removal became due, because that member may have died since its
+     * previous reply (H22).
      */
     void removeIfDue() {
         if (!mayRemove()) {
@@ -127,7 +131,10 @@ final class Membership {
         return proposed == null && state.row().inSync().size() > 1;
     }
 
-    /** Whether a removal is due. It needs valid read leases from the other members. */
+    /**
+     * Whether a removal is due. If so, the other members' read leases must be renewed, because the
+     * removal depends on them.
+     */
     boolean removalDue() {
         return mayRemove()
                 && state.required().stream().anyMatch(session -> whyRemove(session).isPresent());
@@ -190,7 +197,8 @@ final class Membership {
                 if (slow(session)) {
                     yield Optional.of(LeaveReason.SLOW);
                 }
-                // Only once its replacement is in sync, so that a move never lowers redundancy.
+                // A retiring mirror is removed only once its replacement is in sync, so that moving
+                // a mirror never lowers redundancy.
                 yield state.retiring(session) && state.enoughNonRetiring()
                         ? Optional.of(LeaveReason.RETIRING)
                         : Optional.empty();
@@ -198,7 +206,10 @@ final class Membership {
         };
     }
 
-    /** Slowness alone never takes the in-sync set below the volume's minimum. */
+    /**
+     * Whether the member should be removed for being slow. Slowness alone never shrinks the in-sync
+     * set below the volume's minimum size.
+     */
     private boolean slow(MirrorSession session) {
         if (state.row().inSync().size() <= state.policy.minInSync()) {
             return false;
@@ -228,7 +239,8 @@ final class Membership {
     }
 
     /**
-     * Also requires a valid read lease, so that a paused coordinator must get a new reply first.
+     * Whether the mirror is healthy and up to date. Its read lease must be valid too, so that a
+     * coordinator that was paused needs a new reply before it relies on the mirror.
      */
     private boolean holdsEverything(MirrorSession session, LeaveReason why) {
         return session.ready()
@@ -238,7 +250,10 @@ final class Membership {
                 && session.silentFor(state.now()) <= state.timing.stallLimit();
     }
 
-    /** A retiring mirror blocks no writes, so there may always be one in flight. Allow some lag. */
+    /**
+     * Whether the mirror lags by no more than the stall limit. Writes continue while another mirror
+     * retires, so this one may never have all of them at once.
+     */
     private boolean keepsUp(MirrorSession session) {
         return state.now() - writes.lacksSince(session) <= state.timing.stallLimit();
     }
@@ -250,8 +265,9 @@ final class Membership {
     }
 
     /**
-     * Handles the metadata group's answer. A proposal may have been sent more than once, so a
-     * changed set version means that it was applied: only this coordinator can change the set under
+     * Handles the metadata group's answer to a proposal. A proposal may have been sent more than
+     * once, so the outcome is read from the returned row. If the version of the in-sync set has
+     * changed, the proposal was applied, because only this coordinator can change the set during
      * its lease.
      *
      * @return false if this coordinator has lost the lease

@@ -8,7 +8,10 @@ import java.util.Map;
 /** Exponential backoff for each mirror. The delay doubles if the mirror fails again soon. */
 final class MirrorBackoff {
 
-    /** The delay is reset after this many times its length without a failure. */
+    /**
+     * The delay returns to its initial value once this many times the current delay has passed
+     * without a failure.
+     */
     private static final int RESET_AFTER = 10;
 
     private record Backoff(long since, long length) {}

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the lineage in the labels of a volume's mirrors up to date. Mirrors get their label with
- * each fence. When the lineage changes during an epoch, the fence of the open session is repeated
- * with the new label, because there may be no further epoch.
+ * Keeps the clone lineage up to date in the labels of a volume's mirrors. A label is the metadata
+ * that a device stores with a mirror, and the lineage names the snapshot from which the volume
+ * inherits blocks. A mirror receives its label with each {@code Fence} request. If the lineage
+ * changes during an epoch, this class repeats the fence of each open session with the new label,
+ * because there may never be another epoch.
  */
 final class MirrorLabels {
 
@@ -23,7 +25,10 @@ final class MirrorLabels {
         this.view = view;
     }
 
-    /** Empty for a deleted volume, whose row has lost the origin although nothing was copied. */
+    /**
+     * Returns the lineage for an extent's label. It is empty for a deleted volume, whose row no
+     * longer names the origin snapshot even though the origin's blocks were not copied.
+     */
     Optional<Lineage> lineage(int extentIndex) {
         return view.volume().deleted()
                 ? Optional.empty()
@@ -64,7 +69,8 @@ final class MirrorLabels {
         extent.label = extent.label.withLineage(lineage);
         for (MirrorSession session : extent.sessions()) {
             if (session.ready()) {
-                // This flag tells a mirror outside the in-sync set to keep its lineage.
+                // The mayCreate flag also tells a mirror outside the in-sync set to keep its stored
+                // lineage.
                 boolean mayCreate = !extent.member(session);
                 extent.send(
                         session,

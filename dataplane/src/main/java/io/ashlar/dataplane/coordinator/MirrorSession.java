@@ -36,16 +36,23 @@ final class MirrorSession {
     /** Whether the mirror is on the coordinator's own server. */
     private final boolean local;
 
-    /** Whether its server had a live metadata session when the lease was granted. */
+    /**
+     * Whether the mirror's server had a live metadata session when the volume's lease was granted.
+     */
     private final boolean expected;
 
     /** The unanswered read lease requests of this session, oldest first. */
     private final ArrayDeque<Ask> asks = new ArrayDeque<>();
 
-    /** Each state change forgets the read lease requests and reads in flight. */
+    /**
+     * The session's state. Every change of state discards the record of read lease requests and
+     * reads in flight.
+     */
     private State state = State.NONE;
 
-    /** Whether the link to its server is up. There is no session without it. */
+    /**
+     * Whether the link to the mirror's server is up. A session exists only while the link is up.
+     */
     private boolean linkUp;
 
     /** The latest session number. It only increases. Replies with another number are dropped. */
@@ -54,13 +61,22 @@ final class MirrorSession {
     /** When {@link #state} was last set. */
     private long stateSince;
 
-    /** The end of its journal, as of the last {@code Fenced}. */
+    /**
+     * The position of the newest change in the mirror's journal, as of its last {@code Fenced}
+     * reply.
+     */
     private Position last = Position.START;
 
-    /** The highest seq that it knew to be committed at the last {@code Fenced}; 0 if unknown. */
+    /**
+     * The highest seq that the mirror knew to be committed, as of its last {@code Fenced} reply; 0
+     * if unknown.
+     */
     private long floor;
 
-    /** Whether it may have lost unflushed changes. An activation or a resync clears it. */
+    /**
+     * Whether the mirror may have lost unflushed changes. An activation or a resync clears this
+     * flag.
+     */
     private boolean suspect;
 
     /** Blocks that an earlier resync left to copy, as of the last {@code Fenced}. */
@@ -69,7 +85,9 @@ final class MirrorSession {
     /** The mirror has appended every change up to this seq. Only a fence or a resync lowers it. */
     private long acked;
 
-    /** The end of the read lease. It only increases, and outlives sessions. */
+    /**
+     * The time at which the read lease expires. It only increases, and is kept when a session ends.
+     */
     private long readLeaseUntil;
 
     /** Whether a read lease was ever granted, so that {@link #readLeaseUntil} is valid. */
@@ -87,11 +105,12 @@ final class MirrorSession {
     /** The id of the next {@code Ask}. Ids are never reused. */
     private long nextAsk = 1;
 
-    /** The free space that its device last reported; unlimited before the first report. */
+    /** The free space that the mirror's device last reported; unlimited before the first report. */
     private long freeBytes = Long.MAX_VALUE;
 
     /**
-     * Whether that report predates an idle period, in which other volumes may have used the space.
+     * Whether the extent has been idle since the last free space report, so that other volumes may
+     * have used the space.
      */
     private boolean freeSpaceOutdated;
 
@@ -139,7 +158,9 @@ final class MirrorSession {
         return local;
     }
 
-    /** Whether its server had a live metadata session when the lease was granted. */
+    /**
+     * Whether the mirror's server had a live metadata session when the volume's lease was granted.
+     */
     boolean expected() {
         return expected;
     }
@@ -205,15 +226,18 @@ final class MirrorSession {
         return now - stateSince;
     }
 
-    /** The end of its journal, as of the last {@code Fenced}. */
+    /**
+     * The position of the newest change in the mirror's journal, as of its last {@code Fenced}
+     * reply.
+     */
     Position last() {
         return last;
     }
 
     /**
-     * Returns the highest seq up to which the mirror agrees with the extent's history. Changes
-     * above its floor are not trusted: a coordinator that was restored with its memory may have
-     * reused their positions (H35).
+     * Returns the highest seq up to which the mirror agrees with the extent's history. Changes that
+     * the mirror does not know to be committed (those above its floor) are not trusted: a
+     * coordinator whose machine was restored with its memory may have reused their positions (H35).
      */
     long lastShared(List<EpochStart> history) {
         long shared = SharedHistory.lastShared(last, history);
@@ -284,7 +308,8 @@ final class MirrorSession {
     }
 
     /**
-     * Whether the read lease is due for renewal: after T/4, or after T if a request is unanswered.
+     * Whether the read lease is due for renewal. It is due a quarter of the lease term after the
+     * last request, or a whole term after it while a request is unanswered.
      */
     boolean askDue(long now, Timing timing) {
         return now - askedAt >= (asked() ? timing.term() : timing.askEvery());
@@ -317,7 +342,10 @@ final class MirrorSession {
         return everGranted && now - readLeaseUntil < 0;
     }
 
-    /** Whether it has answered, in this session, an {@code Ask} sent at {@code then} or later. */
+    /**
+     * Whether the mirror has answered, in this session, an {@code Ask} that was sent at {@code
+     * then} or later.
+     */
     boolean answeredSince(long then) {
         return heard && heardAt - then >= 0;
     }

@@ -6,7 +6,7 @@ import io.ashlar.common.id.MirrorId;
 /** An event that a coordinator reports for logs and metrics. */
 public sealed interface Note {
 
-    /** An extent was activated. */
+    /** An extent's takeover is complete, and the extent serves requests under a new epoch. */
     record ExtentActivated(ExtentId extent, long epoch, long firstSeq, boolean lossy)
             implements Note {}
 
@@ -19,17 +19,19 @@ public sealed interface Note {
             implements Note {}
 
     /**
-     * An operator's override is promoting this mirror.
+     * An out-of-date mirror is being made the extent's authoritative copy, because an operator has
+     * issued an override.
      *
-     * @param stale the number of its blocks that are out of date
+     * @param stale the number of the mirror's blocks that are out of date
      */
     record MirrorAdopted(ExtentId extent, MirrorId mirror, long stale) implements Note {}
 
     /**
      * The removal of a mirror from the in-sync set was proposed.
      *
-     * @param slow whether the only reason is that it is slow
-     * @param moves whether it is healthy and was replaced by another mirror
+     * @param slow whether the only reason is that the mirror is slow
+     * @param moves whether the mirror is healthy, and is removed only because another mirror has
+     *     replaced it
      */
     record RemovalProposed(
             ExtentId extent, MirrorId mirror, String why, boolean slow, boolean moves)
@@ -53,6 +55,6 @@ public sealed interface Note {
     /** A good copy of a corrupt block was sent to the affected mirror. */
     record BlockRepaired(ExtentId extent, MirrorId mirror, long block) implements Note {}
 
-    /** A block that had to be copied is unreadable on every member. */
+    /** A block that had to be copied is unreadable on every in-sync mirror. */
     record BlockUnreadable(ExtentId extent, long block) implements Note {}
 }

@@ -9,13 +9,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Flattens a clone by copying its inherited blocks into its own mirrors. A first pass counts the
- * blocks, to check that the devices have enough free space. A second pass copies them. Runs on the
- * volume's loop.
+ * Flattens a clone by copying the blocks that it inherits from its origin snapshot into its own
+ * mirrors. A first pass counts the blocks, to check that the devices have enough free space. A
+ * second pass copies them. Runs on the volume's loop.
  */
 public final class OriginCopy {
 
-    /** The number of blocks per block status query. Holes cost almost nothing. */
+    /**
+     * The number of blocks per block status query. It can be large, because scanning holes costs
+     * almost nothing.
+     */
     private static final int SCAN_BLOCKS = 64 * Blocks.PER_PAGE;
 
     private static final long SECOND = 1_000_000_000;
@@ -26,7 +29,10 @@ public final class OriginCopy {
     /** The delay before free space is checked again, or completion is reported again. */
     private static final long RECHECK_DELAY = 5 * SECOND;
 
-    /** The delay before a new pass, by which unreadable blocks may have been repaired. */
+    /**
+     * The delay before the copy starts again after it has skipped unreadable blocks, which may be
+     * repaired meanwhile.
+     */
     private static final long RESTART_DELAY = 60 * SECOND;
 
     /**
@@ -64,18 +70,18 @@ public final class OriginCopy {
     /** The inherited data blocks of the last scanned range, relative to its first block. */
     private BitSet found = new BitSet();
 
-    /** The first block of that range. */
+    /** The first block of the last scanned range. */
     private long foundFrom;
 
-    /** The end of that range, exclusive. */
+    /** The end of the last scanned range, exclusive. */
     private long foundTo;
 
     /**
      * Creates a copy that starts at the first tick.
      *
      * @param sizeBytes the size of the volume
-     * @param copied runs once the copy is durable, and then every 5 s, because the metadata group
-     *     may not accept the report at first
+     * @param copied the action that reports completion to the metadata group. It runs once the copy
+     *     is durable, and then every 5 s, because the group may not accept the report at first
      */
     public OriginCopy(
             ByteAccess volume,
@@ -186,7 +192,10 @@ public final class OriginCopy {
         pausesUntil = clock.getAsLong() + nanos;
     }
 
-    /** Continues after a reply. Skips an unreadable page, and delays after any other failure. */
+    /**
+     * Continues the copy when a request is answered. If a page is unreadable, the page is skipped;
+     * after any other failure, the request is retried after a delay.
+     */
     private final class Next<T> implements Reply<T> {
 
         private final Consumer<T> action;

@@ -8,8 +8,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The set of an extent's blocks that were ever changed. Unlike {@link BlockSet}, it needs only one
- * bit for a fully changed page, which is the common case in an old clone.
+ * The set of an extent's blocks that a clone has ever changed, and so no longer inherits. Unlike
+ * {@link BlockSet}, it needs only one bit for a page (256 blocks) in which every block has changed,
+ * which is the common case in an old clone.
  */
 final class OwnBlocks {
 

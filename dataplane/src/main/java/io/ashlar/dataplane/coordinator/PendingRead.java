@@ -14,7 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read or block status query in progress: its mirror, its result so far, and what it waits for.
+ * A read or block status query in progress. It records the mirror to which the request was sent,
+ * the result so far, and the change that must commit before the read can proceed.
  */
 final class PendingRead {
 

@@ -1,8 +1,9 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Renews the read leases of an extent's mirrors while they are needed (protocol.md, "Idle
- * extents"). Safety does not depend on it, because every use of a read lease checks its validity.
+ * Renews the read leases that an extent's mirrors grant to the coordinator, and lets them expire
+ * while the extent is idle (protocol.md, "Idle extents"). Correctness does not depend on timely
+ * renewal, because every use of a read lease checks that it is still valid.
  */
 final class ReadLeaseRenewal {
     private final ExtentState state;

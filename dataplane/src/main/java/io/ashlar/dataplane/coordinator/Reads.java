@@ -17,13 +17,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves linearizable reads from a single in-sync mirror (P3; protocol.md, "Writes, reads and
- * flushes"). A read is sent once earlier overlapping writes have committed. Its data is returned
- * only if three conditions hold.
+ * Serves each linearizable read from a single in-sync mirror (P3; protocol.md, "Writes, reads and
+ * flushes"). A read is sent to the mirror once all earlier overlapping writes have committed. The
+ * data is returned to the client only if three conditions hold:
  *
  * <ol>
- *   <li>It came from a member, in the session in which it was requested (H9).
- *   <li>Every overlapping write that got its seq meanwhile has committed (H8).
+ *   <li>The data came from a member of the in-sync set, in the same session in which it was
+ *       requested (H9).
+ *   <li>Every overlapping write that was issued while the read was in flight has committed (H8).
  *   <li>Every required mirror's read lease is valid after the data was read (P2).
  * </ol>
  */
@@ -31,7 +32,10 @@ final class Reads {
 
     private static final int MAX_REPAIRS = 64;
 
-    /** A cost penalty that exceeds any number of reads in flight. */
+    /**
+     * The penalty, when a mirror is chosen, for one on which a read has timed out. It exceeds any
+     * number of reads in flight.
+     */
     private static final int LATE = 1 << 29;
 
     private final ExtentState state;
@@ -98,7 +102,7 @@ final class Reads {
     private void advance(PendingRead read) {
         if (!read.placed() && !writes.queued(read.range())) {
             // Order the read after all earlier changes, even those that were queued for a page
-            // lock, because its data may go into a read-modify-write.
+            // lock, because the read's data may be used in a read-modify-write.
             read.place(writes.lastOverlap(read.range()));
         }
         if (!read.placed() || read.waitsFor() > writes.committed()) {
@@ -117,9 +121,9 @@ final class Reads {
     }
 
     /**
-     * Splits a read between the origin and a mirror. All earlier overlapping changes have
-     * committed, so the blocks that are inherited now are the right ones; a later change is ordered
-     * after the read.
+     * Splits a read between the origin snapshot and a mirror. All earlier overlapping changes have
+     * committed, so the current set of inherited blocks is correct for this read. A later change is
+     * ordered after the read.
      */
     private void inherit(Inheritance from, PendingRead read) {
         if (!from.known(writes.committed())) {
@@ -308,10 +312,10 @@ final class Reads {
     }
 
     /**
-     * Sends good blocks to the mirrors whose copies were corrupt. Repairs are ordered with writes:
-     * a newer write either comes first, so that the mirror no longer holds the named seq, or
-     * overwrites the repair. Inherited blocks are not repaired, because they would then count as
-     * changed.
+     * Sends good blocks to the mirrors whose copies were corrupt. A repair cannot overwrite a newer
+     * write. If the write arrives first, the block no longer has the seq that the repair names, and
+     * the mirror ignores the repair. Otherwise the write overwrites the repair. Inherited blocks
+     * are not repaired, because they would then count as changed.
      */
     private void repair(PendingRead read) {
         read.eachRepair((mirror, block, seq, payload) -> {
@@ -327,7 +331,7 @@ final class Reads {
 
     /**
      * Repairs a member's corrupt blocks by reading each from another member, like a client read.
-     * Blocks beyond the limit are skipped, and will be reported again.
+     * Blocks beyond {@code MAX_REPAIRS} are skipped, and will be reported again.
      */
     void repairBlocks(MirrorSession session, MirrorReply.Corrupt found) {
         for (int i = 0; i < found.bad().length && repairing.size() < MAX_REPAIRS; i++) {
@@ -344,7 +348,10 @@ final class Reads {
         }
     }
 
-    /** Discards the data. A block that is corrupt everywhere stays so and is reported again. */
+    /**
+     * Completes a read that was issued only to repair a block, and discards its data. A block that
+     * is corrupt on every mirror stays corrupt, and will be reported again.
+     */
     private final class RepairReply implements Reply<Payload> {
 
         private final long block;

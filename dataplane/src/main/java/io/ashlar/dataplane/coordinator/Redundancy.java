@@ -6,12 +6,12 @@ import java.util.Map;
 /**
  * A volume's current redundancy and replication lag.
  *
- * @param wanted the number of mirrors per extent in the volume's policy
+ * @param wanted the number of mirrors per extent that the volume's policy requires
  * @param inSync the size of the smallest in-sync set of any extent
- * @param missing the number of missing mirrors over all extents
- * @param blocksToCopy the blocks that resyncs have yet to copy
- * @param lags for each server with a required mirror, the age of its oldest unacknowledged change
- *     in nanoseconds
+ * @param missing the number of missing mirrors, summed over all extents
+ * @param blocksToCopy the number of blocks that resyncs have yet to copy
+ * @param lags for each server with a required mirror, the age in nanoseconds of the oldest change
+ *     that the server has not acknowledged
  */
 public record Redundancy(
         int wanted, int inSync, int missing, long blocksToCopy, Map<ServerId, Long> lags) {

@@ -24,14 +24,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one mirror back into the in-sync set (protocol.md, "Resync").
+ * Brings one mirror, the target, up to date and back into the in-sync set (protocol.md, "Resync").
  *
  * <ol>
- *   <li>The target and a member list the blocks that changed after the last shared seq.
- *   <li>The target records these blocks as stale, and receives all further changes.
- *   <li>Stale blocks are copied page by page. Each page is locked while a member reads it.
- *   <li>The target makes everything durable.
- *   <li>The target is proposed as a member.
+ *   <li>The target and an in-sync mirror each list the blocks that changed after the last sequence
+ *       number (seq) that their histories share.
+ *   <li>The target records these blocks as stale, and from then on receives all new changes.
+ *   <li>The stale blocks are copied one page (256 blocks) at a time. Each page is locked against
+ *       writes while an in-sync mirror reads it.
+ *   <li>The target makes all its data durable.
+ *   <li>The coordinator proposes to add the target to the in-sync set.
  * </ol>
  */
 final class Resync {
@@ -43,7 +45,7 @@ final class Resync {
         PROPOSED
     }
 
-    /** The blocks of a page that one member can supply. */
+    /** The stale blocks of one page that a given in-sync mirror can supply. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(MirrorSession source, long[] mask) {
 
@@ -58,11 +60,12 @@ final class Resync {
     }
 
     /**
-     * A page read in flight to a member.
+     * A read of one page that is in flight to an in-sync mirror, the source.
      *
-     * @param check the id of the {@code ListCuts} that follows the read; 0 if none is outstanding
-     * @param cuts the target's snapshot points, which the member must still have
-     * @param image the blocks, if they arrived before the reply to {@code ListCuts}
+     * @param check the id of the {@code ListCuts} request that follows the read and asks for the
+     *     source's snapshot points; 0 if none is outstanding
+     * @param cuts the target's snapshot points, all of which the source must still have
+     * @param image the blocks that were read, if they arrived before the reply to {@code ListCuts}
      */
     private record Fetch(
             int page,
@@ -91,7 +94,10 @@ final class Resync {
     /** A target may join when it is at most this many changes behind. */
     private static final int MAX_LAG_CHANGES = 64;
 
-    /** With more bytes in flight to the target, the resync restarts to bound memory use. */
+    /**
+     * If more bytes than this are in flight to the target, the resync restarts, to bound memory
+     * use.
+     */
     private static final long MAX_LAG_BYTES = 24L << 20;
 
     private final ExtentState state;
@@ -111,22 +117,25 @@ final class Resync {
     /** The id of the {@code ListChanged} request to the target. */
     private long listAtTarget;
 
-    /** The id of the same request to {@link #listSource}. */
+    /** The id of the {@code ListChanged} request to {@link #listSource}. */
     private long listAtSource;
 
     /** The id of the request for the source's snapshots; 0 if there can be none. */
     private long listOfCuts;
 
-    /** The number of unanswered list requests. Copying starts at 0. */
+    /** The number of unanswered list requests. Copying starts when it reaches 0. */
     private int pendingLists = 2;
 
     /** The extent's known snapshot points, in order. */
     private final List<Cut> cuts = new ArrayList<>();
 
-    /** Whether a source has dropped a snapshot point of the target, so the resync must restart. */
+    /**
+     * Whether a source has dropped a snapshot point that the target still has, so that the resync
+     * must restart.
+     */
     private boolean outdated;
 
-    /** Reads at members, by request id. The page of each is locked. */
+    /** The page reads in flight to members, by request id. Each of these pages is locked. */
     private final Map<Long, Fetch> fetching = new HashMap<>();
 
     /** Pages whose lock this resync holds or waits for. */
@@ -147,25 +156,30 @@ final class Resync {
     /** Client writes in flight to the target, oldest first. */
     private final ArrayDeque<InFlightWrite> writesInFlight = new ArrayDeque<>();
 
-    /** The sum of their bytes. */
+    /** The total size of the client writes in flight to the target. */
     private long writeBytesInFlight;
 
     /** When the target last lagged behind client writes; initially the start of the resync. */
     private long laggedAt;
 
-    /** The last seq before the target began to receive changes. It must commit before the join. */
+    /**
+     * The seq of the last change before the target began to receive changes. That change must
+     * commit before the target may join.
+     */
     private long startSeq;
 
     /** The id of the flush of the copied data; 0 until it is sent. */
     private long syncRequest;
 
-    /** Whether the target has answered that flush. */
+    /** Whether the target has answered the flush of the copied data. */
     private boolean synced;
 
     /** The id of {@code JoinReady}; 0 until it is sent. */
     private long joinRequest;
 
-    /** Whether the target has answered it, and may be proposed. */
+    /**
+     * Whether the target has answered {@code JoinReady}, so that it may be proposed as a member.
+     */
     private boolean ready;
 
     /** The member that lists what changed; null before {@link #begin}. */
@@ -210,7 +224,8 @@ final class Resync {
         listSource = source.get();
         listAtTarget = state.nextRequest();
         listAtSource = state.nextRequest();
-        // Uncommitted writes are stale too, as are writes that arrive before the start.
+        // The blocks of uncommitted writes are stale too, as are those of writes that arrive before
+        // copying starts.
         for (UncommittedWrite write : writes.open()) {
             stale.add(write.range());
         }
@@ -260,9 +275,9 @@ final class Resync {
     }
 
     /**
-     * A page contains only the old versions that its source's snapshots need. If the source has
-     * dropped a deleted snapshot meanwhile, the target must drop it too before it gets the page
-     * (H26).
+     * Compares a source's snapshot points with the target's. A copied page contains only those old
+     * block versions that the source's snapshots need. If the source has dropped a deleted snapshot
+     * meanwhile, the target must drop it too before it receives the page (H26).
      */
     private void checked(long id, Fetch fetch, List<Cut> atSource) {
         Set<Cut> dropped = new HashSet<>(fetch.cuts());
@@ -304,7 +319,10 @@ final class Resync {
         advance();
     }
 
-    /** Empty without snapshots, so that older servers understand the request. */
+    /**
+     * Returns the snapshot points to send to the target. The result is empty if the volume has no
+     * snapshots, so that older servers understand the request.
+     */
     private Optional<List<Cut>> cutsAtTarget() {
         return state.snapshots() ? Optional.of(cuts) : Optional.empty();
     }
@@ -343,7 +361,7 @@ final class Resync {
             }
         }
         if (copiesInFlight() == 0 && !deferred.isEmpty()) {
-            ignoreFreeSpace = true; // trims are copied: let the target decide
+            ignoreFreeSpace = true; // all trims are copied: try the rest anyway
             stale.addAll(deferred);
             deferred.clear();
             copyPages();
@@ -430,7 +448,10 @@ final class Resync {
         unlock(fetch.page());
     }
 
-    /** Defers data blocks that do not fit. Trims and zeros go first, as they may free space. */
+    /**
+     * Defers data blocks for which the target has no space. Trimmed and zeroed blocks are copied
+     * first, because they may free space.
+     */
     private void defer(PageImage image) {
         stale.removePage(image.page(), image.dataMask());
         deferred.addPage(image.page(), image.dataMask());
@@ -490,8 +511,8 @@ final class Resync {
             return;
         }
         step = Step.JOINING;
-        // From here on, every acknowledgement and flush includes the target. Client flushes cover
-        // whatever JoinReady does not (H7).
+        // From here on, every write and flush waits for the target too. Changes that JoinReady does
+        // not make durable are covered by the clients' own flushes (H7).
         state.startJoining(target);
         flushes.resend(target);
         joinRequest = state.nextRequest();
@@ -522,7 +543,8 @@ final class Resync {
     }
 
     /**
-     * Whether the resync must restart: the target lags too far, or has a dropped snapshot point.
+     * Whether the resync must restart, because the target lags too far behind or has a snapshot
+     * point that a source has dropped.
      */
     boolean stalled() {
         if (outdated) {
@@ -568,7 +590,10 @@ final class Resync {
         }
     }
 
-    /** Once proposed, the target may already be a member, even if its session ends (H1). */
+    /**
+     * Whether the target has been proposed as a member. From then on it may already be in the
+     * in-sync set, even if its session ends (H1).
+     */
     boolean proposed() {
         return step == Step.PROPOSED;
     }
@@ -579,8 +604,9 @@ final class Resync {
     }
 
     /**
-     * Abandons page reads that have timed out. Client writes wait for page locks, so none may be
-     * held while a member's disk hangs. The blocks count as unreadable on that member for a while.
+     * Abandons page reads that have timed out. Client writes wait for page locks, so a page must
+     * not stay locked while a member's disk hangs. The blocks count as unreadable on that member
+     * for a while.
      */
     void timeOutFetches() {
         long now = state.now();

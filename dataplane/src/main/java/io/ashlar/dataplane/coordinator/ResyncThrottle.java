@@ -1,9 +1,10 @@
 package io.ashlar.dataplane.coordinator;
 
 /**
- * Gives clients priority over a resync. While clients are active, the resync copies 16 blocks at a
- * time, and then pauses for as long as the copy took. It thus uses at most half of a device's time,
- * on slow and fast devices alike, and a client request never waits behind a large copy.
+ * Gives client requests priority over a resync. While clients are active, the resync copies 16
+ * blocks at a time, and then pauses for as long as that copy took. The resync thus uses at most
+ * half of a device's time, on slow and fast devices alike, and a client request never waits behind
+ * a large copy.
  */
 public final class ResyncThrottle {
 

@@ -4,9 +4,10 @@ import io.ashlar.common.id.MirrorId;
 import java.time.Duration;
 
 /**
- * Hysteresis for mirrors that were removed for being slow. The backoff before a mirror may rejoin
- * doubles with each removal, and the mirror must also have kept up with writes for 4 s. Otherwise a
- * slow disk would flap in and out of the set, and stall clients for the slow limit each time.
+ * Delays the return of mirrors that were removed from the in-sync set for being slow. The backoff
+ * before a mirror may rejoin doubles with each removal, and the mirror must also have kept up with
+ * writes for 4 s. Otherwise a slow disk would flap in and out of the set, and each time stall
+ * clients until {@code Timing.slowLimit} expires.
  */
 final class SlowMirrors {
 
@@ -23,9 +24,9 @@ final class SlowMirrors {
     }
 
     /**
-     * Whether the mirror may join now.
+     * Whether the mirror may join the in-sync set now.
      *
-     * @param laggedAt when it last lagged too far behind
+     * @param laggedAt the time at which the mirror last lagged too far behind client writes
      */
     boolean mayJoin(MirrorId mirror, long laggedAt, long now) {
         return !backoff.any(mirror)

@@ -24,7 +24,10 @@ public record SnapshotAccess(BlockSource blocks, BlockCipher cipher) {
                         reply));
     }
 
-    /** Returns the block status of a range. The runs begin at its start and may end early. */
+    /**
+     * Returns the block status of a range. The runs begin at the start of the range, but may not
+     * reach its end.
+     */
     public void allocation(long offset, long length, Reply<List<Allocation>> reply) {
         BlockStatusScan.begin(blocks::survey, offset, length, reply);
     }

@@ -10,8 +10,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Asks an extent's mirrors how much space a snapshot may take. This happens beforehand, because a
- * snapshot point cannot be rejected once it has a seq (protocol.md, "Full devices").
+ * Asks an extent's mirrors how much space a new snapshot may take on their devices. The check must
+ * come before the snapshot is taken, because a mirror cannot reject a snapshot point that already
+ * has a sequence number (protocol.md, "Full devices").
  */
 final class SnapshotCosts {
 
@@ -23,7 +24,10 @@ final class SnapshotCosts {
     private final ExtentState state;
     private final Map<MirrorId, Answer> answers = new HashMap<>();
 
-    /** A mirror's answer, or the outstanding request for it, in one session. */
+    /**
+     * A request for a snapshot's cost in one session with a mirror, and the mirror's answer once it
+     * has arrived.
+     */
     private record Answer(long conn, long id, long askedAt, long bytes) {}
 
     SnapshotCosts(ExtentState state) {
@@ -59,11 +63,12 @@ final class SnapshotCosts {
     }
 
     /**
-     * Whether the devices have space for a snapshot of these extents, whose costs must be known.
+     * Whether the devices have space for a snapshot of these extents. The costs of all extents must
+     * be known.
      *
-     * @param together the number of volumes in the snapshot group. Each checks for that many times
-     *     its own cost, because it does not know the others' costs. The check of the most expensive
-     *     volume then covers the whole group
+     * @param together the number of volumes in the group snapshot. A volume does not know the other
+     *     volumes' costs, so it multiplies its own cost by this number. The check of the most
+     *     expensive volume then covers the whole group
      */
     static boolean fit(Collection<SnapshotCosts> extents, int together) {
         Map<DeviceId, Long> left = new HashMap<>();

@@ -37,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one snapshot from any mirror that has it, without a lease or a coordinator. Snapshot data
- * never changes, so a mirror with the exact snapshot point from the metadata has the right bytes,
- * even if it is out of sync now. Runs on one thread and is deterministic.
+ * never changes. So any mirror that holds the exact snapshot point recorded in the metadata returns
+ * the correct data, even if that mirror is out of sync now. Runs on one thread and is
+ * deterministic.
  */
 public final class SnapshotReader implements BlockSource {
 
-    /** The reader's clock, network and metadata access. */
+    /** Gives the reader access to the clock, the network and the metadata. */
     public interface Port {
 
         /** The monotonic clock, in nanoseconds. */
@@ -76,7 +77,8 @@ public final class SnapshotReader implements BlockSource {
     private long nextId = 1;
 
     /**
-     * A query for one range of one extent: its data, its block status, or its changes after a seq.
+     * A query for one block range of one extent. It asks for the data, for the block status, or for
+     * the blocks that changed after a given sequence number.
      */
     private static final class Query {
 
@@ -124,7 +126,8 @@ public final class SnapshotReader implements BlockSource {
      *
      * @param snapshot a snapshot that has been taken
      * @param self the local server, whose mirrors are preferred
-     * @param number distinguishes its replies from those for other readers on the same loop
+     * @param number a number that distinguishes the replies for this reader from those for other
+     *     readers on the same loop
      */
     public SnapshotReader(
             VolumeView view, SnapshotRow snapshot, ServerId self, long number, Port port) {
@@ -159,8 +162,8 @@ public final class SnapshotReader implements BlockSource {
     }
 
     /**
-     * Returns the runs of a byte range that changed since an earlier snapshot. They begin at its
-     * start and may end early. Only block maps are read, not data.
+     * Returns the runs of a byte range that changed since an earlier snapshot. The runs begin at
+     * the start of the range, but may not reach its end. Only block maps are read, not data.
      *
      * @param shown the snapshot's full content, including inherited blocks
      */
@@ -183,7 +186,10 @@ public final class SnapshotReader implements BlockSource {
                 reply);
     }
 
-    /** If every block counts as changed, the result is the snapshot's block status. */
+    /**
+     * Finds the changes in one piece. If every block of its extent counts as changed, the
+     * snapshot's block status is used as the result.
+     */
     private void changes(
             ChangedSince changed,
             BlockSource shown,
@@ -331,7 +337,10 @@ public final class SnapshotReader implements BlockSource {
         }
     }
 
-    /** Must precede every reply, so that late replies from mirrors are discarded. */
+    /**
+     * Marks a query as finished. Call it before answering the query, so that late replies from
+     * mirrors are discarded.
+     */
     private void end(Query query) {
         query.over = true;
         asked.values().removeIf(other -> other == query);

@@ -19,17 +19,20 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Takes the snapshots that the metadata has planned for a volume. Clients never wait for it.
+ * Takes the snapshots that the metadata group has planned for a volume. Client I/O does not pause
+ * for a snapshot of a single volume.
  *
  * <ol>
  *   <li>All extents get their snapshot point in one step of the volume's thread. The snapshot thus
- *       contains every write acknowledged before, and none submitted afterwards.
+ *       contains every write that was acknowledged before that step, and none that was submitted
+ *       afterwards.
  *   <li>A flush makes the snapshot points durable on every required mirror.
- *   <li>Only then are they reported to the metadata group.
+ *   <li>Only then are the snapshot points reported to the metadata group.
  * </ol>
  *
- * <p>A snapshot that an earlier coordinator left unfinished is taken again; the metadata row says
- * which snapshot points are valid. {@link GroupSnapshots} handles snapshots of several volumes.
+ * <p>A snapshot that an earlier coordinator left unfinished is taken again. Mirrors may then hold
+ * snapshot points from both attempts, and the snapshot's metadata row says which are valid. {@link
+ * GroupSnapshots} handles snapshots of several volumes.
  */
 final class SnapshotTaker {
 
@@ -84,7 +87,10 @@ final class SnapshotTaker {
         groups.tick();
     }
 
-    /** Whether an earlier coordinator held changes for it. It must then be aborted at once. */
+    /**
+     * Whether an earlier coordinator was holding back changes for this group snapshot. If so, the
+     * snapshot must be aborted at once.
+     */
     private static boolean isHeld(SnapshotRow row) {
         return row.group().filter(g -> g.stage() == SnapshotGroup.Stage.HOLDING).isPresent();
     }

@@ -4,12 +4,14 @@ import io.ashlar.dataplane.journal.Change;
 import java.util.Collection;
 
 /**
- * Checks free space before a change gets its seq. After that, a mirror can reject the change only
- * by leaving the in-sync set (protocol.md, H15).
+ * Checks that the mirrors have free space for a change before it gets its sequence number. Once a
+ * change has that number, a mirror can reject it only by leaving the in-sync set (protocol.md,
+ * H15).
  *
- * <p>Mirrors report free space in their replies, and the changes in flight are subtracted from it.
- * Other coordinators rely on the same figure, so each may have only a fraction of it in flight.
- * Together they stay within it, or within the reserve that the device does not report.
+ * <p>Mirrors report their device's free space in their replies, and this check subtracts the
+ * changes in flight. Other coordinators write to the same device and see the same free space, so
+ * each may have only a fraction of it in flight. Their writes together then fit into the reported
+ * space, or at worst into a reserve that the device does not report.
  */
 final class SpaceCheck {
 
@@ -26,7 +28,10 @@ final class SpaceCheck {
     /** The space that is added to each change for its header and block maps. */
     private static final long OVERHEAD_BYTES = 4096;
 
-    /** Bytes in flight are counted only below this. Clients can never have this much in flight. */
+    /**
+     * Bytes in flight are counted only while a device has less free space than this. Clients can
+     * never have this much in flight.
+     */
     private static final long LOW_SPACE_BYTES = 1L << 30;
 
     /** Concurrent changes together may take at most the free space divided by this. */

@@ -18,23 +18,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs an extent's recovery from the lease grant to the activation (protocol.md, "Takeover").
+ * Recovers an extent for a new coordinator, from the grant of the lease until the extent may serve
+ * requests (protocol.md, "Takeover").
  *
  * <ol>
- *   <li>Fence the in-sync mirrors.
- *   <li>Keep the mirrors that can be trusted.
- *   <li>Roll them forward to the highest position among them, by replaying the missing changes
- *       under their original positions (H12).
- *   <li>Propose {@code Activate}.
+ *   <li>Fence the in-sync mirrors, so that they reject earlier coordinators.
+ *   <li>Choose the mirrors to keep: those that have replied and have not lost data.
+ *   <li>Roll the kept mirrors forward to the highest position (epoch and sequence number) among
+ *       them, by replaying the missing changes under their original positions (H12).
+ *   <li>Propose {@code Activate} to the metadata group.
  * </ol>
  *
- * <p>A crash before the proposal commits is harmless. If a session breaks, the takeover restarts at
- * step 1 in the same epoch. A member is excluded only after the kept mirrors have replied once
- * more, because they may have died while the takeover waited for it (H22).
+ * <p>A crash before the proposal commits is harmless. If the session with a kept mirror breaks, the
+ * takeover restarts at step 1 in the same epoch. A mirror is dropped from the in-sync set only
+ * after the kept mirrors have replied once more, because they may have died while the takeover was
+ * waiting for that mirror (H22).
  *
- * <p>After an operator's override (P6), the in-sync set names the survivor, whatever other mirrors
- * hold. Before step 4, {@link ForcedPromotion} promotes it, and the takeover waits until read
- * leases that abandoned mirrors may have granted have expired.
+ * <p>After an operator's override (P6), the in-sync set names the mirror that the operator chose,
+ * even if other mirrors hold newer data. Before step 4, {@link ForcedPromotion} makes that mirror's
+ * data the extent's content. The takeover also waits until any read leases that the abandoned
+ * mirrors may have granted have expired.
  */
 final class Takeover {
 
@@ -54,19 +57,19 @@ final class Takeover {
     /** The mirrors to keep. They are chosen again after a session breaks. */
     private List<MirrorSession> keep = List.of();
 
-    /** The highest position among them. */
+    /** The highest position among the kept mirrors. */
     private Position end = Position.START;
 
     /** Whether unflushed writes may have been lost. */
     private boolean lossy;
 
-    /** One for each kept mirror, after an override. */
+    /** After an operator's override, the promotion of each kept mirror. */
     private List<ForcedPromotion> promotions = List.of();
 
     /** The id of the last {@code ReadTail}. */
     private long tailRequest;
 
-    /** The mirror that has yet to answer it. */
+    /** The mirror that has yet to answer the last {@code ReadTail}. */
     private Optional<MirrorSession> tailSource = Optional.empty();
 
     /** The last seq that was replayed to the lagging mirrors. */
@@ -75,7 +78,10 @@ final class Takeover {
     /** Mirrors that lack committed changes: they have lost writes without knowing it (H24). */
     private final Set<MirrorId> lostWrites = new HashSet<>();
 
-    /** When {@link #keep} was chosen. Only later replies count (H22). */
+    /**
+     * When {@link #keep} was chosen. The kept mirrors must reply after this time before other
+     * members are dropped (H22).
+     */
     private long decidedAt;
 
     /** When rolling forward last made progress. */
@@ -124,8 +130,10 @@ final class Takeover {
     }
 
     /**
-     * Restarts the takeover with new sessions after one broke. The positions that mirrors reported
-     * are outdated once changes were replayed to them. A proposed activation cannot be withdrawn.
+     * Restarts the takeover with new sessions after the session with a kept mirror broke. All kept
+     * mirrors are fenced again, because the positions that they reported are outdated once changes
+     * were replayed to them. Nothing happens after the activation was proposed, because a proposal
+     * cannot be withdrawn.
      */
     void broken(MirrorSession session) {
         boolean inFlight = phase == Phase.ROLLING || phase == Phase.PROMOTING;
@@ -187,10 +195,11 @@ final class Takeover {
     }
 
     /**
-     * Handles a rejected request, and returns true if it was the {@code ReadTail}. A mirror keeps
-     * each change until it is committed, so the source is healthy, and the mirrors that lack the
-     * change have lost it. Without this rule the healthy mirror would count as failed, and the one
-     * that lost writes would continue alone (P5, H24).
+     * Handles a request that a mirror rejected, and returns true if it was the {@code ReadTail}. A
+     * mirror rejects that request if it no longer keeps the changes, and it keeps each change until
+     * the change is committed. So the rejecting mirror is healthy, and the mirrors that lack the
+     * committed changes have lost them. Without this rule the healthy mirror would count as failed,
+     * and the one that lost writes would continue alone (P5, H24).
      */
     boolean refusesTail(MirrorSession session) {
         boolean refuses = phase == Phase.ROLLING && tailSource.filter(session::equals).isPresent();
@@ -278,9 +287,9 @@ final class Takeover {
     }
 
     /**
-     * Excludes a mirror that has made no progress within the slow limit, if others remain. Its disk
-     * may hang while it still answers heartbeats. Changes that only it holds were never
-     * acknowledged.
+     * Excludes a mirror that has made no progress within the slow limit, provided that other
+     * mirrors remain. A mirror's disk may hang while the mirror still answers heartbeats. No
+     * acknowledged write is lost: a change that only this mirror holds was never acknowledged.
      */
     private void excludeHungMirror() {
         if (phase != Phase.ROLLING
@@ -324,10 +333,11 @@ final class Takeover {
     private void finishPromotion() {
         boolean readLeasesExpired = state.now() - startedAt > state.timing.term();
         if (readLeasesExpired && promotions.stream().allMatch(ForcedPromotion::done)) {
-            // The epoch starts where the mirror diverged from the extent's history. Its later
-            // changes become the extent's content, but no other mirror shares them (H11). If a
-            // stale block kept its old seq, nothing is shared, because each mirror may hold a
-            // different version of it (H23).
+            // The new epoch starts at the seq where the promoted mirror diverged from the extent's
+            // history. The mirror's later changes become the extent's content, but no other mirror
+            // has them (H11). If a stale block kept its old seq, the epoch starts at seq 1 and so
+            // forces a full resync, because each mirror may hold a different version of that block
+            // (H23).
             activate(
                     promotions.stream().allMatch(ForcedPromotion::complete)
                             ? SharedHistory.lastShared(end, state.row().history()) + 1

@@ -5,7 +5,7 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 
-/** A write that has a seq and is not yet on every required mirror. */
+/** A write that has a sequence number, but that not every required mirror has acknowledged yet. */
 record UncommittedWrite(JournalRecord.Write record, long sequencedAt, Reply<Done> reply) {
 
     long seq() {

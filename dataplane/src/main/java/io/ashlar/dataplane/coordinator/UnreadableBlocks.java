@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The blocks that members failed to read for a resync. They are skipped for 2 s so that the rest
- * can be copied, and then retried, because they may have been repaired or overwritten.
+ * The blocks that in-sync mirrors failed to read for a resync. The resync skips them for 2 s, so
+ * that it can copy the other blocks. It then retries them, because they may have been repaired or
+ * overwritten.
  */
 final class UnreadableBlocks {
 
@@ -35,7 +36,7 @@ final class UnreadableBlocks {
         add(mirror, page, mask, now);
     }
 
-    /** Records such blocks, given as a page mask. */
+    /** Records blocks of one page that a member failed to read, given as a bitmap. */
     void add(MirrorId mirror, int page, long[] mask, long now) {
         long[] all = mask.clone();
         Bad before = bad.get(new Place(mirror, page));

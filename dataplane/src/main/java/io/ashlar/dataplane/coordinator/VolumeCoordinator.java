@@ -38,11 +38,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Coordinates a volume under one lease. It splits whole-block requests among one {@link
- * ExtentCoordinator} per extent. {@link ByteAccess} adds byte granularity.
+ * Coordinates a volume during one lease. It splits whole-block requests by extent, and passes the
+ * pieces to one {@link ExtentCoordinator} per extent. {@link ByteAccess} adds byte granularity.
  *
  * <p>All calls run on the volume's thread. An instance serves exactly one epoch. After it has
- * resigned it does nothing, and its epoch is never used again (protocol.md, H13).
+ * stepped down it does nothing, and its epoch is never used again (protocol.md, H13).
  */
 public final class VolumeCoordinator {
 
@@ -71,7 +71,10 @@ public final class VolumeCoordinator {
     private boolean serving;
     private boolean resigned;
 
-    /** The extent that was last polled on behalf of the whole volume. */
+    /**
+     * The index of the extent whose mirrors were polled last. The volume polls its extents in
+     * rotation.
+     */
     private int turn;
 
     private long probedAt;
@@ -268,9 +271,10 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * Flushes without counting as a client's flush for loss reporting (P5). Clean extents stay
-     * idle. A later coordinator could have more to flush, but the read leases of any one extent
-     * rule that out.
+     * Flushes the volume without counting as a client's flush for the reporting of lost writes
+     * (P5). Extents without unflushed changes are skipped and stay idle. That would be wrong if a
+     * newer coordinator had written to them, but a reply from any one extent's mirrors, or its
+     * valid read leases, show that there is no newer coordinator.
      */
     void flushExtents(Reply<Done> reply) {
         List<ExtentCoordinator> dirty = new ArrayList<>();
@@ -292,9 +296,9 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * Runs {@code action} once it is certain that no later coordinator was serving the volume when
-     * this was called. The read leases of any one extent prove that (P2), because a successor
-     * serves only after it has taken over all extents.
+     * Runs {@code action} once it is certain that no newer coordinator was serving the volume when
+     * this method was called. Valid read leases on any one extent are enough (P2), because a new
+     * coordinator serves only after it has taken over all extents.
      */
     public void confirm(Runnable action) {
         unconfirmed.add(action);
@@ -364,7 +368,8 @@ public final class VolumeCoordinator {
     public void replanned(VolumeView view) {
         long leased = view.volume().lease().epoch();
         if (leased > epoch) {
-            // The new lease holder may never fence this one, and mirrors would then never move.
+            // Step down without waiting for a fence. The new lease holder may never send one, and
+            // this coordinator would then keep serving but never move a mirror (H32).
             resign("the lease is under epoch " + leased);
         }
         if (leased == epoch && view.volume().sizeBytes() != sizeBytes) {
@@ -406,8 +411,8 @@ public final class VolumeCoordinator {
     }
 
     /**
-     * Whether snapshots are planned, or mirrors are moving or missing, so that {@link #replanned}
-     * should be called periodically.
+     * Whether {@link #replanned} should be called periodically, because snapshots are planned or
+     * mirrors are moving or missing.
      */
     public boolean unsettled() {
         return takingSnapshots() || extents.stream().anyMatch(ExtentCoordinator::unsettled);
@@ -515,11 +520,11 @@ public final class VolumeCoordinator {
     /**
      * The state of one extent, for status output and the simulator's checkers.
      *
-     * @param row the last known row
-     * @param active whether it serves requests
+     * @param row the extent's last known metadata row
+     * @param active whether the extent serves requests
      * @param required the mirrors that must acknowledge every write
-     * @param promised whether the read leases of all of them are valid now
-     * @param committed the seq up to which all of them have every change
+     * @param promised whether the read leases of all required mirrors are valid now
+     * @param committed the sequence number up to which all required mirrors have every change
      */
     public record ExtentStatus(
             ExtentRow row,

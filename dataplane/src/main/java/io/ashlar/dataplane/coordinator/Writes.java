@@ -21,14 +21,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Orders an extent's changes. It assigns each a seq, sends it to every required mirror and resync
- * target, and commits it in order once every required mirror has it (P1). A change queues without a
- * seq while its page is being copied, while free space is unknown, and while a group snapshot holds
- * changes back.
+ * Orders an extent's changes. It gives each change a sequence number (seq), and sends it to every
+ * required mirror and every resync target. Changes commit in seq order, once every required mirror
+ * has them (protocol.md, P1).
+ *
+ * <p>A change waits in a queue, without a seq, in three cases: a resync is copying its page, it is
+ * not known whether the mirrors have space for it, or a group snapshot is holding back changes.
  */
 final class Writes {
 
-    /** A change that waits for its seq. */
+    /** A queued change that has no sequence number yet. */
     private record Queued(Change change, Reply<Done> reply) {}
 
     /** A page lock, with the action to run once the page has no uncommitted writes. */
@@ -37,7 +39,10 @@ final class Writes {
         static final PageLock GRANTED = new PageLock(Optional.empty());
     }
 
-    /** Notified when a change gets its seq, and again just before it is acknowledged. */
+    /**
+     * Notified when a change gets its sequence number, and again just before the change is
+     * acknowledged to the client.
+     */
     interface Listener {
         void sequenced(JournalRecord.Write record);
 
@@ -62,7 +67,7 @@ final class Writes {
     /** Whether a queued change waits for a free space report. */
     private boolean awaitsSpace;
 
-    /** Whether all changes queue, for a group snapshot. */
+    /** Whether all new changes are held back for a group snapshot. */
     private boolean holds;
 
     private long firstSeq = 1;
@@ -116,9 +121,9 @@ final class Writes {
     }
 
     /**
-     * Sets a snapshot point after all sequenced changes and before all queued ones. It waits for no
-     * page lock, so that all extents get theirs at the same instant. That is safe because it
-     * changes no block of a page that is being copied.
+     * Sets a snapshot point after all changes that have a seq, and before all queued ones. It does
+     * not wait for page locks, so that all extents get their snapshot points at the same instant.
+     * That is safe because a snapshot point modifies no block of a page that is being copied.
      */
     Position snapshot(SnapshotId id, Reply<Done> reply) {
         Position at = new Position(state.epoch, nextSeq);
@@ -157,7 +162,8 @@ final class Writes {
         if (locks.isEmpty() && queued.isEmpty()) {
             return false;
         }
-        // Data queues behind a write that waits for space, or smaller writes would starve it.
+        // While a write waits for free space, later writes queue behind it, because smaller ones
+        // would otherwise starve it.
         return (awaitsSpace && change instanceof Change.Data)
                 || locked(change.range())
                 || queued(change.range());

@@ -8,10 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays newly attached clients of one volume until requests that they sent through other servers
- * can no longer overwrite their new writes. It does so with a roll call, in which every server
- * drops its disconnected clients. One roll call serves all waiting clients; a client that attaches
- * during it waits for the next. Runs on the volume's loop.
+ * Delays newly attached clients of one volume until the requests that they sent earlier, through
+ * other servers, can no longer overwrite their new writes. To ensure that, it runs a roll call: it
+ * asks every server that has clients of the volume to drop those that have disconnected, and waits
+ * for the replies. One roll call serves all clients that were waiting when it began; a client that
+ * attaches during a roll call waits for the next one. Runs on the volume's loop.
  */
 final class AttachBarrier {
 
@@ -57,7 +58,10 @@ final class AttachBarrier {
         counted();
     }
 
-    /** A participant that throws counts as having replied, or later clients would wait for ever. */
+    /**
+     * Sends the roll call to one server. A participant that throws counts as having replied,
+     * because later clients would otherwise wait for ever.
+     */
     private void ask(Participant one) {
         AtomicBoolean open = new AtomicBoolean(true);
         Runnable once =

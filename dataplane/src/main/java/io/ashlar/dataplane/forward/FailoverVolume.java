@@ -18,14 +18,15 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A client's attachment that fails over between routes. When a route is lost, it finds another and
- * resends all unanswered requests in order. If no reply arrives within the timeout, the attachment
- * is lost. Runs on the volume's loop.
+ * A client's attachment to a volume that survives a change of coordinator or a broken link. When
+ * its route to the coordinator is lost, it finds another route and resends all unanswered requests
+ * in order. If no reply arrives within 20 s, the attachment ends. Runs on the volume's loop.
  *
  * <p>A request is resent only when its first copy can no longer take effect (protocol.md,
- * "Forwarding"; H17). The new route either has a later epoch, which has fenced the old one, or is a
- * later session of the same epoch, which opens only after the old session has drained. Late replies
- * from a lost route are discarded, because the request is in flight on the new one.
+ * "Forwarding"; H17). That holds for both kinds of new route. A route with a later epoch has fenced
+ * the old coordinator. A later session of the same epoch opens only after all requests of the old
+ * session have finished. Late replies from a lost route are discarded, because the request is in
+ * flight on the new one.
  */
 public final class FailoverVolume implements AttachedVolume {
 
@@ -145,8 +146,9 @@ public final class FailoverVolume implements AttachedVolume {
 
     /**
      * Flushes the volume. A flush that is resent under a later epoch still covers all earlier
-     * writes, because a new coordinator treats everything as dirty (P4). If writes that were
-     * acknowledged here may have been lost, the next flush fails (P5).
+     * writes, because a new coordinator treats all data as unflushed (P4). If writes that this
+     * server acknowledged may have been lost, the next flush fails in order to report the loss
+     * (P5).
      */
     @Override
     public void flush(Reply<Done> reply) {

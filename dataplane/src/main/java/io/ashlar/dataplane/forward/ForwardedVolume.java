@@ -17,8 +17,8 @@ import java.util.function.LongConsumer;
  * A client's attachment to a volume whose coordinator runs on another server. Runs on the volume's
  * loop.
  *
- * <p>A long request is split into pieces that the lease holder executes separately, which NBD
- * permits. Every piece of an FUA write is FUA.
+ * <p>A long read or write is split into pieces, which the lease holder executes separately; NBD
+ * does not require a request to be atomic. If a write has the FUA flag, every piece has it too.
  */
 final class ForwardedVolume implements AttachedVolume {
 

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** One shard's forwarding sessions with remote lease holders. Runs on the shard's loop. */
+/**
+ * Manages the sessions through which one shard forwards client I/O to lease holders on other
+ * servers. Runs on the shard's loop.
+ */
 public final class Forwarder {
 
     /** The links to other servers. */
@@ -35,7 +38,10 @@ public final class Forwarder {
         boolean callsRoll(ServerId server);
     }
 
-    /** The timeout for opening a session. By then the lease may have moved to another server. */
+    /**
+     * The timeout for opening a session. It is short, because the lease may move to another server
+     * while the caller waits.
+     */
     private static final Duration OPENING = Duration.ofSeconds(1);
 
     private final EventLoop loop;

@@ -24,9 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
- * This process's forwarding session with a volume's lease holder, shared by all local clients of
- * the volume. It ends for good when its last client detaches or when it is lost. The requests of a
- * lost session are never answered. Runs on the volume's loop.
+ * The session through which this process forwards a volume's client I/O to the lease holder. All
+ * local clients of the volume share it. The session ends when its last client detaches, or when it
+ * is lost because the link broke or the epoch ended; it is never reopened. The requests of a lost
+ * session are never answered. Runs on the volume's loop.
  */
 final class HolderSession {
 
@@ -103,9 +104,9 @@ final class HolderSession {
     }
 
     /**
-     * Whether new clients must be told of a loss. The lease holder reports this only when the
-     * session opens, so its rule is repeated here: tell clients until one has flushed and the grace
-     * period has passed.
+     * Whether new clients must be told that unflushed writes were lost. The lease holder sends this
+     * flag only when the session opens, so this method applies the lease holder's own rule for
+     * clearing it: clients are told until one of them has flushed and the grace period has passed.
      */
     private boolean untold() {
         return untold && !(told && late);
@@ -177,15 +178,18 @@ final class HolderSession {
         }
         List<Reply<Route>> ready = List.copyOf(waiting);
         waiting.clear();
-        // Register all clients before replying to any. One that has left detaches at once, which
-        // would end the session if it were the only client.
+        // Register all clients before replying to any. A client that has already disconnected
+        // detaches at once, which would end the session if no other client were registered yet.
         List<Route> routes = ready.stream().map(_ -> client()).toList();
         for (int i = 0; i < routes.size(); i++) {
             ready.get(i).done(routes.get(i));
         }
     }
 
-    /** Drops disconnected clients. The reply follows all requests that were sent for them. */
+    /**
+     * Drops disconnected clients, and then replies with {@code Counted}. That reply reaches the
+     * lease holder after all requests that were sent for those clients.
+     */
     private void callRoll() {
         List.copyOf(clients).forEach(ForwardedVolume::callRoll);
         if (state == State.OPEN) {

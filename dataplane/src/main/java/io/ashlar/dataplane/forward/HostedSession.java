@@ -24,8 +24,9 @@ import java.util.function.Function;
  * The lease holder's side of a forwarding session with one remote process. Runs on the volume's
  * loop.
  *
- * <p>The next session opens only when every request of this one has been answered or can no longer
- * take effect. This session executes no request after that (H17).
+ * <p>The remote process's next session for the volume opens only when every request of this session
+ * has been answered or can no longer take effect. From then on, this session executes no request
+ * (protocol.md, H17).
  */
 final class HostedSession implements AttachBarrier.Participant {
 
@@ -40,25 +41,31 @@ final class HostedSession implements AttachBarrier.Participant {
 
     private final RollCall rollCall = new RollCall();
 
-    /** Present from the opening until the epoch ends or the session is finished. */
+    /**
+     * The local route to the volume. It is present from the opening of the session until the epoch
+     * ends or the session is finished.
+     */
     private Optional<Route> attached = Optional.empty();
 
     /** Whether all earlier sessions are finished. */
     private boolean begun;
 
-    /** Whether it waits for the volume to be served here. */
+    /** Whether the session is waiting for this server to serve the volume. */
     private boolean attaching;
 
-    /** Whether it has stopped executing requests. */
+    /** Whether the session has stopped executing requests. */
     private boolean over;
 
-    /** Whether it has stopped and has no request in flight. */
+    /** Whether the session has stopped and has no request in flight. */
     private boolean finished;
 
     /** The number of requests in flight. The next session waits for them. */
     private int open;
 
-    /** The number of unanswered {@code Arrive} requests. They count only towards the window. */
+    /**
+     * The number of unanswered {@code Arrive} requests. They count towards the flow control limit,
+     * but the next session does not wait for them.
+     */
     private int arriving;
 
     /** The bytes that the requests in flight read or write. */
@@ -152,7 +159,8 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     /**
-     * Handles the end of the epoch. Unanswered requests are fenced, so none counts as in flight.
+     * Handles the end of the epoch. The next epoch fences off the unanswered requests, so they no
+     * longer count as in flight.
      */
     private void lost() {
         attached.ifPresent(was -> {
@@ -188,8 +196,10 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     /**
-     * Asks the forwarding server to drop its disconnected clients. Its reply follows all requests
-     * that it sent for them. If the session ends instead, later requests are not executed either.
+     * Asks the forwarding server to drop its disconnected clients, and runs {@code counted} when it
+     * replies. That reply arrives after all requests that the server sent for those clients. {@code
+     * counted} also runs if the session ends first, because the session then executes no more
+     * requests.
      */
     @Override
     public void callRoll(Runnable counted) {
@@ -256,7 +266,10 @@ final class HostedSession implements AttachBarrier.Participant {
         }
     }
 
-    /** The next session does not wait for this request, because it changes no data. */
+    /**
+     * Handles an {@code Arrive} request. The next session does not wait for this request, because
+     * it changes no data.
+     */
     private void arrive(AttachedVolume to, long id) {
         if (!fits(to, id, 0, 0, 0)) {
             return;
@@ -293,8 +306,8 @@ final class HostedSession implements AttachBarrier.Participant {
     }
 
     /**
-     * Validates a request and counts it as in flight. The forwarding server checks the range and
-     * the window too, but a faulty one must be stopped here.
+     * Validates a request and counts it as in flight. The forwarding server has already checked the
+     * range and the flow control limits, but they are checked again in case that server is faulty.
      */
     private boolean fits(AttachedVolume to, long id, long offset, long length, int bytes) {
         if (open + arriving >= Limits.REQUESTS || openBytes + bytes > Limits.BYTES) {

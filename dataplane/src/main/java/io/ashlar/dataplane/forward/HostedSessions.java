@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The sessions through which other servers forward to one shard's volumes. Runs on its loop. */
+/**
+ * Manages, on the lease holder, the sessions through which other servers forward client I/O to the
+ * volumes of one shard. Runs on the shard's loop.
+ */
 public final class HostedSessions {
 
     /** The volumes that this server coordinates. */

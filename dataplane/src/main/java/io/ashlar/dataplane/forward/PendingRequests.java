@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's unanswered requests in arrival order, kept so that they can be resent. Not
- * thread-safe.
+ * Keeps a client's unanswered requests in arrival order, so that they can be resent after a
+ * failover. Not thread-safe.
  */
 final class PendingRequests {
 

@@ -4,8 +4,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * The flow control window of one link. It admits requests in arrival order while they fit. The
- * queue is bounded by the windows of the front end's connections. Not thread-safe.
+ * The flow control window of one forwarding link. It admits requests in arrival order, as long as
+ * the requests and bytes in flight stay within the limits; other requests wait in a queue. That
+ * queue needs no limit of its own, because each client connection limits its requests in flight.
+ * Not thread-safe.
  */
 final class Permits {
 

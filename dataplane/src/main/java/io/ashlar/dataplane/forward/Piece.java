@@ -3,7 +3,10 @@ package io.ashlar.dataplane.forward;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A part of a read or write that fits a frame, {@code at} bytes from the request's start. */
+/**
+ * A part of a read or write that is small enough for one frame. It starts {@code at} bytes after
+ * the start of the request.
+ */
 record Piece(int at, int length) {
 
     /** Splits a request into pieces that share no block. */

@@ -8,7 +8,10 @@ import io.ashlar.dataplane.volume.Done;
 import io.ashlar.dataplane.volume.Reply;
 import java.util.List;
 
-/** Converts the lease holder's reply into the client's. Returns false for an unexpected reply. */
+/**
+ * Converts the lease holder's reply to a forwarded request into the reply to the client. {@code
+ * answer} returns false if the reply does not match the request.
+ */
 @FunctionalInterface
 interface ReplyAdapter {
 

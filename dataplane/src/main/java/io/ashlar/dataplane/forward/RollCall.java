@@ -7,8 +7,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A session's outstanding roll call, which asks the forwarding server to drop its disconnected
- * clients. Runs on the volume's loop.
+ * Tracks a forwarding session's outstanding roll call, which is a request to the forwarding server
+ * to drop its disconnected clients. Runs on the volume's loop.
  */
 final class RollCall {
 

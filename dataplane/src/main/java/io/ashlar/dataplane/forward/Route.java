@@ -6,14 +6,15 @@ import io.ashlar.dataplane.volume.AttachedVolume;
 
 /**
  * A route to a volume's coordinator, valid for at most one epoch. It is either local or goes
- * through one session with the lease holder.
+ * through one forwarding session with the lease holder.
  *
- * @param volume serves requests until it is lost; those that are unanswered then get no reply
+ * @param volume the attachment that serves requests until the route is lost; requests that are
+ *     unanswered at that time get no reply
  * @param server the server that runs the coordinator
  * @param epoch the coordinator's epoch
- * @param losses the number of lossy activations of the volume's extents; see {@code
- *     ForwardReply.Opened}
- * @param untold whether a new client must be told of a loss
+ * @param losses the number of takeovers of the volume's extents that may have lost unflushed
+ *     writes; see {@code ForwardReply.Opened}
+ * @param untold whether a new client must be told that unflushed writes were lost
  * @param admission the clients that may use the volume in this epoch
  */
 public record Route(

@@ -139,7 +139,8 @@ final class Attachment implements AttachedVolume {
     }
 
     /**
-     * Ignores all further requests. They are resent to the successor once this attachment is lost.
+     * Ignores all further requests. Once this attachment is lost, they are resent to the volume's
+     * next coordinator.
      */
     void hold() {
         held = true;

@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a clone's origin snapshot, and runs the copy that flattens the clone when that is due. Runs
- * on the volume's loop.
+ * Keeps a clone's origin (parent) snapshot open for reading. When the clone must be flattened, it
+ * runs the copy of the origin's blocks into the clone. Runs on the volume's loop.
  */
 final class CloneParent implements AutoCloseable {
 

@@ -16,15 +16,16 @@ public interface ControlPlane {
     void submit(Command command, Consumer<Answer> answer);
 
     /**
-     * Reports a volume's stage in a group snapshot. The answer is {@code Done} as soon as all
-     * volumes have reached that stage, or else the reason why the group was aborted.
+     * Reports the stage that a volume has reached in a group snapshot. The answer is {@code Done}
+     * as soon as all volumes of the group have reached that stage. If the group snapshot is
+     * aborted, the answer gives the reason.
      */
     void advance(Command.AdvanceSnapshot step, Consumer<Answer> answer);
 
     /**
-     * Proposes a change of an in-sync set, batched with those of other extents. The identical
-     * proposal is retried until it is answered. A change that is proposed again meanwhile may be
-     * answered only once.
+     * Proposes a change of an in-sync set, batched with the changes of other extents. The identical
+     * proposal is retried until it is answered. If the caller proposes the same change again
+     * meanwhile, the two calls may get only one answer between them.
      */
     void propose(
             Command.MemberChange change,
@@ -34,9 +35,9 @@ public interface ControlPlane {
     default void flushed(ExtentFlush flush) {}
 
     /**
-     * Requests a volume's lease for this process, once. Fails with {@code HELD} if another server
-     * holds it whose metadata session has not expired. A process that already holds the lease is
-     * granted the same epoch again.
+     * Requests a volume's lease for this process, without retrying. Fails with {@code HELD} if
+     * another server holds the lease and that server's metadata session has not expired. A process
+     * that already holds the lease is granted the same epoch again.
      */
     void acquire(VolumeId volume, Consumer<Answer> answer);
 

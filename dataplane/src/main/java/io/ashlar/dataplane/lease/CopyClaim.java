@@ -3,17 +3,18 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.coordinator.CopyBudget;
 
 /**
- * One epoch's part of its server's copy bandwidth ({@link CopyShare}). Runs on the volume's loop.
+ * Reserves part of the server's bandwidth for background copying ({@link CopyShare}) for one volume
+ * during one epoch, and sets the volume's rate limit accordingly. Runs on the volume's loop.
  */
 final class CopyClaim {
 
     private final CopyShare share;
     private final CopyBudget budget;
 
-    /** Whether the share counts this volume among those that copy. */
+    /** Whether {@code CopyShare} currently counts this volume as one that is copying. */
     private boolean copying;
 
-    /** How many of this volume's resyncs the share counts. */
+    /** The number of this volume's resyncs that {@code CopyShare} currently counts. */
     private int resyncs;
 
     CopyClaim(CopyShare share, long now) {

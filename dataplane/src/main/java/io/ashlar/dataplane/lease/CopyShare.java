@@ -4,9 +4,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * This server's bandwidth for resyncs and clone copies. Its share of the cluster's budget is
- * divided among the volumes that are copying, up to the limit per volume. Thread-safe; it is read
- * and updated on the volumes' ticks, not for every copy.
+ * Divides this server's bandwidth for resyncs and clone copies among the volumes that are copying.
+ * The server's bandwidth is its share of a cluster-wide budget, and no volume gets more than the
+ * per-volume limit. Thread-safe; volumes read and update it on their timer ticks, not for every
+ * copy.
  */
 public final class CopyShare {
 

@@ -6,14 +6,15 @@ import io.ashlar.dataplane.volume.Reply;
 import java.time.Duration;
 
 /**
- * Hands a volume over to another server while its coordinator keeps serving. Clients stall only
- * between steps 3 and 4.
+ * Hands a volume over to another server, the successor, while the local coordinator keeps serving
+ * for as long as possible. Clients stall only between steps 3 and 4.
  *
  * <ol>
  *   <li>This server releases the lease.
- *   <li>The successor acquires it, connects to the mirrors and fences each.
- *   <li>The first fence ends the epoch here, and the coordinator returns its read leases.
- *   <li>When the successor serves, the local attachments are ended, and their clients fail over.
+ *   <li>The successor acquires the lease, connects to the mirrors and fences each of them.
+ *   <li>The first fence ends the local epoch, and the local coordinator returns its read leases.
+ *   <li>When the successor is serving, the local attachments are ended, and their clients fail over
+ *       to the successor.
  * </ol>
  */
 final class Handover {
@@ -50,7 +51,10 @@ final class Handover {
         }
     }
 
-    /** Clients fail over to the open session. If there are none, detaching closes it. */
+    /**
+     * Makes the clients fail over to the forwarding session that has just opened. The handover then
+     * detaches from that session, which closes it if no client uses it.
+     */
     private void opened(Route route) {
         finish();
         route.volume().detach();

@@ -3,7 +3,9 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * Measures how long a coordinator has reached none of its mirrors, although other servers might.
+ * Measures how long a coordinator has been unable to reach any of its mirrors while their servers
+ * are alive. After a timeout, the coordinator should give up its lease, because another server may
+ * be able to reach them.
  */
 final class IsolationTimer {
 
@@ -12,7 +14,10 @@ final class IsolationTimer {
     private boolean isolated;
     private long since;
 
-    /** The timeout in nanoseconds. It exceeds the time to reconnect to a restarted server. */
+    /**
+     * Returns the timeout in nanoseconds. It is longer than reconnecting to a restarted server
+     * takes.
+     */
     static long timeout(Timing timing) {
         return TERMS * timing.term();
     }

@@ -15,7 +15,8 @@ import java.util.Set;
 
 /**
  * Finds a server that can serve an encrypted volume whose key this server lacks. It tries the lease
- * holder and then each server with a mirror, once each and in turn. Runs on the shard's loop.
+ * holder first, and then each server that has a mirror of the volume, one at a time and without
+ * retries. Runs on the shard's loop.
  */
 final class KeySearch {
 

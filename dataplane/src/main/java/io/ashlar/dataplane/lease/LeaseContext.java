@@ -18,10 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The services that all volumes of one loop share. Answers from the metadata group arrive as tasks
- * on that loop, never within the requesting call.
+ * The services that all volumes of one event loop share. Answers from the metadata group are
+ * delivered as separate tasks on that loop, never from within the call that sent the request.
  *
- * @param receivers the handler for the replies of each mirror that is coordinated here
+ * @param receivers for each mirror of a volume that this server coordinates, the handler of that
+ *     mirror's replies
  */
 record LeaseContext(
         Local local,

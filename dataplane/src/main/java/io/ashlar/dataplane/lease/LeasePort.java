@@ -16,7 +16,10 @@ public interface LeasePort extends Forwarder.Wire {
     /** The monotonic clock, in nanoseconds. */
     long now();
 
-    /** Returns the loop's record of other servers and of its own pauses. The default is empty. */
+    /**
+     * Returns the record of when the event loop last heard from each server, and of when the loop
+     * itself was paused. The default implementation returns an empty record.
+     */
     default Liveness liveness() {
         return new Liveness();
     }

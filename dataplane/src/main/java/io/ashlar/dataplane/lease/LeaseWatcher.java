@@ -4,7 +4,10 @@ import io.ashlar.dataplane.coordinator.Note;
 import io.ashlar.dataplane.volume.AttachedVolume;
 import io.ashlar.metadata.api.Command;
 
-/** Observes the epochs of a server, for its log or for the simulator's checkers. */
+/**
+ * Observes the epochs in which this server coordinates volumes, in order to write the server's log
+ * or to feed the simulator's checkers.
+ */
 public interface LeaseWatcher {
 
     /** The takeover is starting. No message has been sent yet. */
@@ -25,7 +28,10 @@ public interface LeaseWatcher {
     /** An invariant was violated. The epoch ends next. */
     void broke(ServedEpoch epoch, Throwable cause);
 
-    /** A client is attaching. It gets the returned volume, which may wrap the given one. */
+    /**
+     * Called when a client attaches. The client uses the returned volume, which may wrap the given
+     * one.
+     */
     default AttachedVolume attached(ServedEpoch epoch, AttachedVolume volume) {
         return volume;
     }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Manages the volumes of one event loop. Each is either coordinated here or forwarded to its lease
- * holder. All calls run on that loop.
+ * Manages the volumes of one event loop. For each volume, this server either is the coordinator or
+ * forwards client I/O to the lease holder. All calls run on that loop.
  */
 public final class Leases {
 
@@ -87,7 +87,10 @@ public final class Leases {
         return (host != null && host.serving()) || forwarder().reaches(volume);
     }
 
-    /** Returns a route finder for a client that names this publication, or 0 for none. */
+    /**
+     * Returns a route finder for a client. {@code publication} is the publication number that the
+     * client names, or 0 if it names none.
+     */
     public FailoverVolume.Guide guide(VolumeHost host, long publication) {
         return (lost, reply) -> new RouteSearch(context, host, publication, reply).begin(lost);
     }
@@ -138,7 +141,8 @@ public final class Leases {
 
         @Override
         public void attach(VolumeId volume, Reply<Route> reply) {
-            // An unknown volume is taken over like any other. This is how a handover arrives.
+            // A volume that this server does not know yet is taken over like any other. That is how
+            // the successor in a handover starts.
             host(volume).attach(reply);
         }
 

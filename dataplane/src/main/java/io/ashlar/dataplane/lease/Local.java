@@ -10,11 +10,12 @@ import io.ashlar.metadata.model.VolumeRow;
 /**
  * The identity and settings of the local server process.
  *
- * @param cluster its cluster
- * @param server its name
- * @param nonce distinguishes this process from other processes of the same server
+ * @param cluster the id of the server's cluster
+ * @param server the server's name
+ * @param nonce a random number that distinguishes this process from other processes of the same
+ *     server
  * @param timing the protocol's timeouts
- * @param copies its bandwidth for resyncs
+ * @param copies the server's bandwidth for resyncs and clone copies
  * @param keys the master keys that unwrap the keys of encrypted volumes
  */
 public record Local(

@@ -3,9 +3,10 @@ package io.ashlar.dataplane.lease;
 import java.time.Duration;
 
 /**
- * Backoff for taking over a volume that has no clients, only to resync or repair its mirrors. The
- * delay doubles while takeovers make no progress, for example because a mirror's server is alive
- * but unreachable from here. Times are nanoseconds of a monotonic clock.
+ * The backoff between maintenance takeovers, in which this server takes over a volume without
+ * clients only to resync or repair its mirrors. The delay doubles after each takeover that makes no
+ * progress, for example because a mirror's server is alive but unreachable from this server. Times
+ * are nanoseconds of a monotonic clock.
  */
 final class MaintenanceBackoff {
 

@@ -15,12 +15,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Names the servers that keep a volume from being served, for the error that a client gets. */
+/**
+ * Builds the part of a client's error message that names the unavailable servers without which a
+ * volume cannot be served.
+ */
 final class MissingMirrors {
 
     private MissingMirrors() {}
 
-    /** Uses the metadata. Empty if every extent has an in-sync mirror on a live server. */
+    /**
+     * Describes the unavailable servers according to the metadata. The result is empty if every
+     * extent has an in-sync mirror on a live server.
+     */
     static Optional<String> of(VolumeView view) {
         return lost(
                 inSync(view.extents(), view.locations()),

@@ -2,7 +2,10 @@ package io.ashlar.dataplane.lease;
 
 import io.ashlar.dataplane.coordinator.BlockSource;
 
-/** A clone's origin snapshot, open for one epoch. Runs on the clone's loop. */
+/**
+ * The origin snapshot from which a clone reads the blocks that it has never changed. It stays open
+ * for one epoch of the clone, and runs on the clone's loop.
+ */
 public interface OriginSource extends BlockSource, AutoCloseable {
 
     /** Reads the origin's state from the metadata again. */
@@ -12,7 +15,8 @@ public interface OriginSource extends BlockSource, AutoCloseable {
     boolean found();
 
     /**
-     * Whether the clone should copy it, because it is being deleted or the clone chain is too long.
+     * Whether the clone should copy the origin's blocks, because the origin is being deleted or the
+     * chain of clones is too long.
      */
     boolean toCopy();
 

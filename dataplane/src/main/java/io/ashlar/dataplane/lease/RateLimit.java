@@ -3,16 +3,20 @@ package io.ashlar.dataplane.lease;
 import io.ashlar.metadata.model.VolumeLimits;
 
 /**
- * Computes how long a client must pause after a request so that all clients together stay within
- * the volume's limits. Requests are never delayed once received; instead, the server stops reading
- * from the client. Deterministic, and not thread-safe.
+ * Enforces a volume's IOPS and bandwidth limits. After each request it computes how long the client
+ * must pause, so that all clients together stay within the limits. A request that has been received
+ * is never delayed; instead, the server stops reading from the client during the pause.
+ * Deterministic, and not thread-safe.
  */
 final class RateLimit {
 
     /** The least burst allowance, so that jitter does not reduce throughput. */
     private static final long SLACK_NANOS = 100_000_000;
 
-    /** A longer request counts as several, as it does when it is forwarded. */
+    /**
+     * A request that is longer than this counts as several, just as it does when it is split for
+     * forwarding.
+     */
     private static final long REQUEST_BYTES = 1 << 20;
 
     private static final long NANOS = 1_000_000_000;
@@ -20,7 +24,10 @@ final class RateLimit {
     private final VolumeLimits limits;
     private final long saved;
 
-    /** The time at which the limit has caught up with all requests so far. */
+    /**
+     * The time at which all requests so far would have completed if they ran at exactly the IOPS
+     * limit.
+     */
     private long requestsPaidAt;
 
     private long bytesPaidAt;
@@ -64,7 +71,10 @@ final class RateLimit {
         return throttledNanos;
     }
 
-    /** Unused allowance accumulates, up to the burst limit. */
+    /**
+     * Returns the time at which {@code more} further units are paid for at the given rate. Unused
+     * allowance accumulates, up to the burst limit.
+     */
     private long paid(long before, long more, long perSecond, long now) {
         if (perSecond == 0) {
             return now;

@@ -12,10 +12,10 @@ import java.util.Optional;
 
 /**
  * Finds a client's route to a volume. The route is local if this server holds or can acquire the
- * lease, and goes through the lease holder otherwise. The search retries, because a dead server
- * keeps its lease until its metadata session expires. Runs on the shard's loop.
+ * lease, and goes through the lease holder otherwise. Failed attempts are retried, because a dead
+ * server keeps its lease until its metadata session expires. Runs on the shard's loop.
  *
- * <p>It always replies within the timeout, even if no other server answers.
+ * <p>The search always ends with a result or an error within 8 s, even if no other server answers.
  */
 final class RouteSearch {
 
@@ -33,13 +33,16 @@ final class RouteSearch {
     private ErrorCode code = ErrorCode.UNAVAILABLE;
     private String message = "the metadata group does not answer";
 
-    /** The last request to the local host. */
+    /** The last attach request that was passed to the local {@code VolumeHost}. */
     private Optional<Reply<Route>> attaching = Optional.empty();
 
     /** The unavailable servers that the volume needs, as of the last metadata read. */
     private Optional<String> missing = Optional.empty();
 
-    /** Prepares a search for a client that names this publication, or 0 for none. */
+    /**
+     * Prepares a search for a client. {@code publication} is the publication number that the client
+     * names, or 0 if it names none.
+     */
     RouteSearch(LeaseContext context, VolumeHost host, long publication, Reply<Route> reply) {
         this.context = context;
         this.host = host;
@@ -159,7 +162,10 @@ final class RouteSearch {
         }
     }
 
-    /** The epoch does not admit the client. Checks whether its publication list is outdated. */
+    /**
+     * Handles a route whose epoch does not admit the client. It reads the metadata to check whether
+     * that epoch's list of publications is outdated.
+     */
     private void notAdmitted(FailureHandler onFailure) {
         context.read(host.id(), view -> checkPublication(view, onFailure));
     }

@@ -35,10 +35,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One epoch in which this server coordinates a volume. It connects the coordinator to mirrors,
- * clients and the metadata group, and ends the epoch when it is idle. Runs on the volume's loop.
+ * One epoch in which this server coordinates a volume. This class connects the coordinator to the
+ * mirrors, the clients and the metadata group, and ends the epoch when the volume has no clients
+ * and no background work. Runs on the volume's loop.
  *
- * <p>No reply reaches the coordinator after it has stepped down.
+ * <p>No reply is passed to the coordinator after it has stepped down.
  */
 public final class ServedEpoch {
 
@@ -62,7 +63,10 @@ public final class ServedEpoch {
     private final LeaseWatcher watcher;
     private final Owner owner;
 
-    /** The row as granted. Size, policy and publications are fixed for the whole epoch. */
+    /**
+     * The volume's row as of the lease grant. Size, policy and publications are fixed for the whole
+     * epoch.
+     */
     private final VolumeRow row;
 
     private final VolumeCoordinator coordinator;
@@ -88,10 +92,13 @@ public final class ServedEpoch {
     /** Whether a resync or a repair has made progress. */
     private boolean repaired;
 
-    /** Whether the report that the origin is copied is in flight. */
+    /**
+     * Whether the metadata group has yet to answer the report that the origin snapshot has been
+     * copied.
+     */
     private boolean reportingCopy;
 
-    /** When it last had a client or background work. */
+    /** When the volume last had a client or background work. */
     private long neededAt;
 
     ServedEpoch(
@@ -267,7 +274,8 @@ public final class ServedEpoch {
             guarded(this::standAlone);
         }
         if (view.volume().lease().epoch() == number() && view.volume().outgrown()) {
-            // An epoch has one size, one publication list (H31) and one policy.
+            // Size, policy and publications (H31) are fixed for an epoch, so a change needs a new
+            // one.
             stepDown("the volume's size, policy or publications have changed");
         }
         Set<ServerId> known = new HashSet<>(coordinator.servers());
@@ -282,7 +290,9 @@ public final class ServedEpoch {
         guarded(this::doTick);
     }
 
-    /** Whether it is only waiting for client requests, so that ticks may be infrequent. */
+    /**
+     * Whether the coordinator is only waiting for client requests, so that ticks may be infrequent.
+     */
     public boolean quiescent() {
         return !attachments.isEmpty() && coordinator.quiescent() && !copying();
     }
@@ -340,7 +350,10 @@ public final class ServedEpoch {
         coordinator.resign(why);
     }
 
-    /** Runs a step, and ends the epoch if it violates an invariant. A later epoch may continue. */
+    /**
+     * Runs a step, and ends the epoch if the step throws because an invariant is violated. A later
+     * epoch may then serve the volume again.
+     */
     private void guarded(Runnable step) {
         if (over) {
             return;

@@ -16,9 +16,9 @@ import java.util.Optional;
 
 /**
  * Manages one volume's lease on this server. It acquires the lease when a client attaches or a
- * mirror needs a resync, and releases it when the epoch ends. Runs on the volume's loop.
+ * mirror needs a resync, and releases the lease when the epoch ends. Runs on the volume's loop.
  *
- * <p>Within a process, each epoch is used by only one coordinator instance (H13).
+ * <p>It never creates two coordinators for the same epoch (protocol.md, H13).
  */
 public final class VolumeHost {
 
@@ -52,7 +52,10 @@ public final class VolumeHost {
     /** Present from the grant until the coordinator steps down. */
     private Optional<ServedEpoch> epoch = Optional.empty();
 
-    /** The handover of the last epoch, which it may outlive. No new epoch starts during it. */
+    /**
+     * The handover of the last epoch, which may continue after that epoch has ended. No new epoch
+     * starts during a handover.
+     */
     private Optional<Handover> handover = Optional.empty();
 
     VolumeHost(VolumeId id, LeaseContext context, LeaseWatcher watcher) {
@@ -116,8 +119,8 @@ public final class VolumeHost {
      */
     public void care() {
         if (epoch.isPresent()) {
-            // The metadata shows no coordinator, so this one may have been replaced without being
-            // fenced (H32).
+            // This call means that the metadata shows no coordinator. So the local one may have
+            // lost its lease without being fenced (H32).
             context.control()
                     .read(
                             id,
@@ -153,7 +156,8 @@ public final class VolumeHost {
 
     private void answered(Answer answer) {
         if (answer instanceof Answer.LeaseGranted granted && granted.epoch() <= usedEpoch) {
-            // The release of the used epoch has not arrived. Send it again.
+            // The metadata group granted an epoch that was already used, so it has not received
+            // that epoch's release. Send the release again.
             context.release(id, granted.epoch(), this::askForLease);
             return;
         }
@@ -205,7 +209,8 @@ public final class VolumeHost {
         }
         ServedEpoch current = epoch.get();
         if (current.staysIsolated(view)) {
-            // Otherwise this server would keep the lease while it lives, and serve no client.
+            // Give up the lease. Otherwise this server would keep it for as long as it runs,
+            // without being able to serve any client.
             yieldUntil = context.now() + IsolationTimer.timeout(context.local().timing());
             current.stepDown("none of its mirrors can be reached from this server");
             return;
@@ -226,8 +231,9 @@ public final class VolumeHost {
     }
 
     /**
-     * Hands the volume to another server, if it is still served here under this epoch. Does nothing
-     * without a link to the successor; the metadata group repeats the order.
+     * Hands the volume over to another server, if it is still served here under the epoch {@code
+     * ending}. Does nothing while there is no link to that server; the metadata group will request
+     * the handover again.
      */
     public void handOver(long ending, ServerId to) {
         boolean here = serving() && ending == usedEpoch && handover.isEmpty();

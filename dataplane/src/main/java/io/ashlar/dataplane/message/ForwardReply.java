@@ -9,15 +9,16 @@ import java.util.List;
 public sealed interface ForwardReply {
 
     /**
-     * The session is open.
+     * The reply to {@code Open}: the session is open.
      *
      * @param sizeBytes the size of the volume
-     * @param losses the number of lossy activations of the volume's extents (P5). If it has grown
-     *     since a forwarding server last saw it, unflushed writes may have been lost
-     * @param untold whether a loss may not have been reported to all clients yet. If so, it must
-     *     also be reported to clients that are new to the forwarding server
+     * @param losses the number of takeovers of the volume's extents that may have lost unflushed
+     *     writes (protocol.md, P5). A forwarding server detects a new loss by comparing it with the
+     *     value that it saw before
+     * @param untold whether some clients may not have been told of a loss yet. If so, the
+     *     forwarding server must also report the loss to its newly attached clients
      * @param admission the clients that may use the volume during this session; the forwarding
-     *     server enforces it
+     *     server enforces this restriction
      */
     record Opened(long sizeBytes, long losses, boolean untold, Admission admission)
             implements ForwardReply {
@@ -37,7 +38,10 @@ public sealed interface ForwardReply {
     /** The reply to {@code Write}, {@code Zero}, {@code Trim}, {@code Flush} and {@code Arrive}. */
     record Done(long id) implements ForwardReply {}
 
-    /** The reply to {@code Survey}. The runs begin at the start of the range and may end early. */
+    /**
+     * The reply to {@code Survey}. The runs begin at the start of the requested range, but may not
+     * reach its end.
+     */
     record Allocations(long id, List<Allocation> runs) implements ForwardReply {
 
         /** Copies the list. */
@@ -50,12 +54,16 @@ public sealed interface ForwardReply {
     record Failed(long id, ErrorCode code, String message) implements ForwardReply {}
 
     /**
-     * Asks the forwarding server to check which of its clients have disconnected, because one of
-     * them may just have attached elsewhere. It must reply with {@code Counted}.
+     * Asks the forwarding server to drop those of its clients that have disconnected, because one
+     * of them may just have attached through another server. The forwarding server must reply with
+     * {@code Counted}.
      */
     record RollCall() implements ForwardReply {}
 
-    /** The volume has reached its rate limit: read no client requests for this long. */
+    /**
+     * Tells the forwarding server that the volume has reached its rate limit, and that it must read
+     * no client requests for {@code nanos}.
+     */
     record Rest(long nanos) implements ForwardReply {}
 
     /** The session has ended. Unanswered requests get no reply, and their outcome is unknown. */

@@ -8,8 +8,8 @@ package io.ashlar.dataplane.message;
 public sealed interface ForwardRequest {
 
     /**
-     * Opens a session and ends this process's earlier sessions for the volume. It is answered once
-     * no request of those sessions can take effect any more.
+     * Opens a session, and ends the sender's earlier sessions for the volume. The lease holder
+     * answers once no request of those sessions can take effect any more.
      */
     record Open() implements ForwardRequest {}
 
@@ -17,14 +17,15 @@ public sealed interface ForwardRequest {
     record Leave() implements ForwardRequest {}
 
     /**
-     * A client has attached. It is answered with {@code Done} once the requests that the client
-     * sent to other servers can no longer overtake new ones.
+     * Announces that a client has attached. The lease holder answers with {@code Done} once the
+     * requests that the client sent earlier, through other servers, can no longer take effect after
+     * its new ones.
      */
     record Arrive(long id) implements ForwardRequest {}
 
     /**
-     * The reply to {@code RollCall}. No request of a client that has disconnected by now will
-     * follow this message.
+     * The reply to {@code RollCall}. After this message, the forwarding server sends no more
+     * requests for clients that have already disconnected.
      */
     record Counted() implements ForwardRequest {}
 

@@ -15,25 +15,28 @@ public sealed interface MirrorReply {
     /**
      * The reply to {@code Fence}: the session is open.
      *
-     * @param last the position of the newest change
+     * @param last the position (epoch and sequence number) of the mirror's newest change
      * @param suspect whether the mirror may have lost unflushed data
      * @param stale the blocks that an unfinished resync has yet to copy
-     * @param floor the highest seq that the mirror knows to be committed
-     * @param roomBytes the free space of its device
+     * @param floor the highest sequence number that the mirror knows to be committed
+     * @param roomBytes the free space of the mirror's device
      */
     record Fenced(Position last, boolean suspect, BlockSet stale, long floor, long roomBytes)
             implements MirrorReply {}
 
     /**
-     * The mirror has accepted or is about to accept a higher epoch, or it accepted this epoch from
-     * another lease holder. The recipient must step down.
+     * Tells a coordinator that it must step down. The mirror has accepted a higher epoch or is
+     * about to, or it has accepted the same epoch from another lease holder.
      */
     record Refused(long accepted) implements MirrorReply {}
 
     /** The reply to {@code Ask}: grants a read lease and reports the device's free space. */
     record Promised(long id, long roomBytes) implements MirrorReply {}
 
-    /** Every change up to {@code through} is appended. Also reports the remaining free space. */
+    /**
+     * The reply to {@code Write}: every change up to sequence number {@code through} is appended to
+     * the journal. It also reports the device's remaining free space.
+     */
     record Written(long through, long roomBytes) implements MirrorReply {}
 
     /** The reply to {@code Flush}. */
@@ -43,8 +46,8 @@ public sealed interface MirrorReply {
     record Blocks(long id, Payload payload) implements MirrorReply {}
 
     /**
-     * These blocks fail their checksum on this mirror. It answers {@code Read} or {@code
-     * ReadImage}, or, with the id {@link #UNASKED}, reports the result of a scrub.
+     * Reports blocks that fail their checksum on this mirror. It is either the reply to {@code
+     * Read} or {@code ReadImage}, or, with the id {@link #UNASKED}, the result of a scrub.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Corrupt(long id, long[] bad, long[] seqs) implements MirrorReply {
@@ -89,9 +92,13 @@ public sealed interface MirrorReply {
     record Ready(long id) implements MirrorReply {}
 
     /**
-     * The session has ended. The code is {@code NOT_FOUND} if the mirror does not exist here,
-     * {@code NO_SPACE} or {@code IO} for a device error, and {@code INVALID} for a gap or a request
-     * out of order.
+     * Reports an error that has ended the session. The code is one of these:
+     *
+     * <ul>
+     *   <li>{@code NOT_FOUND}: the mirror does not exist on this server.
+     *   <li>{@code NO_SPACE} or {@code IO}: the device is full or has failed.
+     *   <li>{@code INVALID}: a write skipped a sequence number, or a request arrived out of order.
+     * </ul>
      */
     record Failed(ErrorCode code, String message) implements MirrorReply {}
 }

@@ -31,14 +31,17 @@ public sealed interface MirrorRequest {
     }
 
     /**
-     * Opens a session: the mirror must accept the epoch or refuse it.
+     * Opens a session, which fences off coordinators with lower epochs. The mirror must either
+     * accept the sender's epoch or refuse it.
      *
      * @param device the device on which the metadata places the mirror; a copy on another device is
      *     ignored
-     * @param label identifies the cluster, volume and extent of the mirror
-     * @param mayCreate whether a missing mirror may be created. True only if the mirror cannot have
-     *     held acknowledged data as a member. Such a mirror may also lack blocks that a clone has
-     *     copied from its origin, so an existing one keeps its lineage
+     * @param label the metadata to store with the mirror, which identifies its cluster, volume and
+     *     extent
+     * @param mayCreate whether the mirror may be created if it is missing. It is true only if the
+     *     mirror cannot have held acknowledged data as a member of the in-sync set. Such a mirror
+     *     may also lack blocks that a clone has copied from its origin snapshot, so if it already
+     *     exists, it keeps the origin that its stored label names
      */
     record Fence(DeviceId device, MirrorLabel label, boolean mayCreate) implements MirrorRequest {}
 
@@ -51,7 +54,10 @@ public sealed interface MirrorRequest {
     /** Returns the read lease, so that the next coordinator need not wait for it to expire. */
     record Release() implements MirrorRequest {}
 
-    /** Appends a change. Changes are sent in seq order and answered by {@code Written}. */
+    /**
+     * Appends a change to the mirror's journal. Changes are sent in the order of their sequence
+     * numbers, and are answered by {@code Written}.
+     */
     record Write(JournalRecord.Write record) implements MirrorRequest {
 
         @Override
@@ -60,10 +66,13 @@ public sealed interface MirrorRequest {
         }
     }
 
-    /** Makes every change up to seq {@code through} durable. */
+    /** Makes every change up to sequence number {@code through} durable. */
     record Flush(long id, long through) implements MirrorRequest {}
 
-    /** Tells the mirror that it belongs to the activated in-sync set. Clears its suspect flag. */
+    /**
+     * Tells the mirror that it belongs to the in-sync set after a takeover. The mirror clears its
+     * suspect flag, which marks a possible loss of unflushed data.
+     */
     record Member(Roster roster) implements MirrorRequest {}
 
     /** Reads blocks. */
@@ -72,19 +81,26 @@ public sealed interface MirrorRequest {
     /** Queries block status: whether each block is data, zeros or a hole. */
     record Survey(long id, BlockRange range) implements MirrorRequest {}
 
-    /** Lists the blocks that changed after seq {@code after}. */
+    /** Lists the blocks that changed after sequence number {@code after}. */
     record ListChanged(long id, long after) implements MirrorRequest {}
 
-    /** Reads recent changes from the journal, so that other mirrors can be rolled forward. */
+    /**
+     * Reads recent changes from the journal, so that a takeover can replay them to mirrors that
+     * lack them.
+     */
     record ReadTail(long id, long from, long to) implements MirrorRequest {}
 
-    /** Reads blocks of one page with their seqs, to be copied to another mirror. */
+    /**
+     * Reads blocks of one page (256 blocks) with their sequence numbers, so that they can be copied
+     * to another mirror.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record ReadImage(long id, int page, long[] mask) implements MirrorRequest {}
 
     /**
-     * Starts a resync. The mirror's position becomes {@code start}, and {@code stale} is recorded
-     * as still to be copied. {@code cuts} replaces the mirror's snapshot points if it is present.
+     * Starts a resync of the mirror. The mirror sets its journal position to {@code start}, and
+     * records that the {@code stale} blocks have yet to be copied. If {@code cuts} is present, it
+     * replaces the mirror's snapshot points.
      */
     record StartResync(long id, Position start, BlockSet stale, Optional<List<Cut>> cuts)
             implements MirrorRequest {
@@ -136,8 +152,9 @@ public sealed interface MirrorRequest {
     }
 
     /**
-     * Queries the status of a snapshot's blocks that changed after a seq. The other blocks are
-     * reported as {@code ABSENT}. It belongs to no session.
+     * Queries the block status of those blocks of a snapshot that changed after sequence number
+     * {@code after}. The other blocks are reported as {@code ABSENT}. This request belongs to no
+     * session.
      */
     record ListSince(long id, Cut cut, long after, BlockRange range) implements MirrorRequest {
 
@@ -151,8 +168,8 @@ public sealed interface MirrorRequest {
     record CopyPage(long id, PageImage image) implements MirrorRequest {}
 
     /**
-     * Ends a resync: makes every change up to seq {@code through} durable, then clears the suspect
-     * flag.
+     * Ends a resync. The mirror makes every change up to sequence number {@code through} durable,
+     * and then clears its suspect flag, which marks a possible loss of unflushed data.
      */
     record JoinReady(long id, long through) implements MirrorRequest {}
 

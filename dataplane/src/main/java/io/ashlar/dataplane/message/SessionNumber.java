@@ -4,12 +4,13 @@ import io.ashlar.metadata.model.Holder;
 import java.util.Optional;
 
 /**
- * Numbers a coordinator's sessions with a mirror. The lower 32 bits count up, and the upper bits
- * identify the lease holder.
+ * Numbers a coordinator's sessions with a mirror. The lower 32 bits are a counter, and the upper
+ * bits identify the lease holder.
  *
- * <p>Two lease holders get the same epoch only if the metadata group has lost its last grants: a
- * surviving metadata peer that an operator forced to continue alone may grant them again while the
- * first holder still runs. The upper bits let a mirror tell the two apart, until it restarts.
+ * <p>Normally the epoch alone identifies the lease holder. But if an operator forces a surviving
+ * metadata peer to continue alone, that peer may lack the latest lease grants, and may grant an
+ * epoch again while its first holder still runs. The upper bits let a mirror tell the two holders
+ * apart, until the mirror restarts.
  */
 public final class SessionNumber {
 

@@ -4,15 +4,16 @@ import java.time.Duration;
 
 /**
  * The protocol's timeouts, in nanoseconds of a monotonic clock (protocol.md, "Timeouts").
- * Durability depends on none of them. The freshness of reads depends on {@code term} and on the
- * assumed clock drift.
+ * Durability depends on none of them. The guarantee that reads return current data depends on
+ * {@code term} and on the assumed bound on clock drift.
  *
- * @param term T, the duration of a read lease
- * @param stallLimit how long an {@code Ask} may stay unanswered before reads avoid the mirror;
- *     below T/2
+ * @param term the duration of a read lease, called T in formulas
+ * @param stallLimit how long a heartbeat ({@code Ask}) may stay unanswered before reads avoid the
+ *     mirror; less than T/2
  * @param linkGrace how long a link may be down before a server that refuses connections counts as
  *     dead
- * @param slowLimit how long a mirror that answers {@code Ask} may leave a write or flush unanswered
+ * @param slowLimit how long a mirror that still answers heartbeats may leave a write or flush
+ *     unanswered
  * @param idleAfter how long an extent keeps renewing its read leases after its last request
  */
 public record Timing(long term, long stallLimit, long linkGrace, long slowLimit, long idleAfter) {
@@ -42,29 +43,39 @@ public record Timing(long term, long stallLimit, long linkGrace, long slowLimit,
                 2 * term.toNanos());
     }
 
-    /** Returns the renewal interval of a read lease: T/4. */
+    /** Returns the renewal interval of a read lease: a quarter of its term. */
     public long askEvery() {
         return term / 4;
     }
 
     /**
-     * Returns how long a server may send nothing before it counts as frozen or partitioned: 1.25 T.
+     * Returns how long a server may send nothing before it counts as frozen or partitioned: 1.25
+     * read lease terms.
      */
     public long silenceLimit() {
         return term + term / 4;
     }
 
-    /** Returns the interval at which an idle volume polls the mirrors of one extent: 4 T. */
+    /**
+     * Returns the interval at which an idle volume polls the mirrors of one extent: four read lease
+     * terms.
+     */
     public long probeEvery() {
         return 4 * term;
     }
 
-    /** Returns how long a mirror honours a read lease of term {@code granted}: T(1 + rho). */
+    /**
+     * Returns how long a mirror honours a read lease of term {@code granted}: the term plus 1% for
+     * clock drift.
+     */
     public static long kept(long granted) {
         return granted + granted / DRIFT;
     }
 
-    /** Returns how long a coordinator relies on a read lease after requesting it: T(1 - 2 rho). */
+    /**
+     * Returns how long a coordinator relies on a read lease after requesting it: the term minus 2%
+     * for clock drift.
+     */
     public long reliedOn() {
         return term - 2 * (term / DRIFT);
     }

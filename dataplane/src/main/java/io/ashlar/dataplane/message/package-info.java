@@ -3,8 +3,14 @@
  * forwarding servers and lease holders. They are plain values; the {@code net} package encodes
  * them.
  *
- * <p>Some type names differ from the terms in protocol.md: a "promise" is a read lease, a "cut" is
- * a snapshot point, a "survey" is a block status query, and "room" is free space.
+ * <p>Some type and field names differ from the terms in protocol.md:
+ *
+ * <ul>
+ *   <li>A "promise" is a read lease.
+ *   <li>A "cut" is a snapshot point.
+ *   <li>A "survey" is a block status query.
+ *   <li>"Room" is free space.
+ * </ul>
  */
 @NullMarked
 package io.ashlar.dataplane.message;

@@ -6,8 +6,9 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.journal.Position;
 
 /**
- * Tracks a mirror's journal in memory: the last submitted change, the last completed change, and
- * the stale blocks. Only appends that the device has completed are reported to a coordinator.
+ * Tracks the state of a mirror's journal in memory: the last change that was submitted to the
+ * device, the last change that the device completed, and the stale blocks that a resync has yet to
+ * copy. Only appends that the device has completed are reported to a coordinator.
  */
 final class JournalState {
 
@@ -17,7 +18,10 @@ final class JournalState {
     private final BlockSet stale;
     private long floor;
 
-    /** Whether there are or were snapshots. If so, a write does not make a stale block current. */
+    /**
+     * Whether the mirror has or had snapshots. If so, a block stays stale even after a write,
+     * because the versions that snapshots need must still be copied.
+     */
     private boolean hasSnapshots;
 
     JournalState(Position last, BlockSet stale, boolean hasSnapshots) {
@@ -79,7 +83,10 @@ final class JournalState {
         answered();
     }
 
-    /** Failures may overtake successes, so the end is known only when no append is in flight. */
+    /**
+     * Counts an answer from the device. A failure may be reported before an earlier success, so the
+     * end of the journal is known only when no append is in flight.
+     */
     private void answered() {
         inFlight--;
         if (inFlight == 0) {

@@ -27,12 +27,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one mirror. It admits coordinator sessions in epoch order and applies their
- * changes without gaps (protocol.md, "Mirror sessions"). It owns the mirror's persistent state and
- * its session, and runs on one thread.
+ * The state machine of one mirror. It admits coordinator sessions in epoch order, and applies their
+ * changes without gaps in the sequence (protocol.md, "Mirror sessions"). It owns the mirror's
+ * persistent state and its current session, and runs on one thread.
  *
- * <p>No request of a session takes effect after a later session was admitted: admission waits until
- * all earlier appends have completed and the new epoch is durable.
+ * <p>No request of a session takes effect after a later session was admitted, because admission
+ * waits until all earlier appends have completed and the new epoch is durable.
  */
 public final class Mirror {
 
@@ -83,9 +83,9 @@ public final class Mirror {
                         stored.last(),
                         new BlockSet(stored.stale()),
                         !stored.cuts().isEmpty());
-        // The stored floor lags by the changes that were in flight, which a resync would then copy
-        // again. That cost is justified only for a mirror that may have been restored from an
-        // image.
+        // The stored floor (the highest seq known to be committed) lags by the changes that were in
+        // flight. If it is used, a resync copies those changes again. That cost is justified only
+        // for a mirror that may have been restored from a disk image.
         if (stored.standing().suspect()) {
             mirror.journal.raiseFloor(stored.floor());
         }
@@ -93,7 +93,8 @@ public final class Mirror {
     }
 
     /**
-     * Creates the state machine for a missing mirror. The first fence that permits it creates it.
+     * Creates the state machine for a mirror that does not exist on the device. The mirror is
+     * created by the first fence that allows its creation.
      */
     public static Mirror absent(MirrorId id, Timing timing, MirrorPort port) {
         return new Mirror(
@@ -126,8 +127,10 @@ public final class Mirror {
     /**
      * Tells the device to drop deleted snapshots. Does nothing if the mirror never had snapshots.
      *
-     * @param listed the snapshots of each volume, from metadata that already contains this mirror
-     * @param known the ids that the list can know about; snapshots with other ids are kept
+     * @param listed the existing snapshots of each volume, read from metadata that already contains
+     *     this mirror
+     * @param known the snapshot ids that {@code listed} covers; snapshots with other ids, such as
+     *     newer ones, are kept
      */
     public void keepSnapshots(Map<VolumeId, Set<SnapshotId>> listed, KnownIds known) {
         if (label != null && journal.hasSnapshots()) {
@@ -209,8 +212,9 @@ public final class Mirror {
     }
 
     /**
-     * A mirror outside the in-sync set may lack the blocks that its volume has copied from an
-     * origin. It keeps its lineage until it is fenced as a member.
+     * Returns the label to store for a fence. A mirror outside the in-sync set may lack the blocks
+     * that its volume has copied from the origin snapshot. Such a mirror therefore keeps its stored
+     * lineage, which names that origin, until it is fenced as a member.
      */
     private MirrorLabel labelToStore(MirrorRequest.Fence fence) {
         MirrorLabel stored = label;
@@ -220,7 +224,10 @@ public final class Mirror {
                 : fence.label();
     }
 
-    /** The first lease holder keeps the epoch; a second needs a new one ({@link SessionNumber}). */
+    /**
+     * Whether the fence comes from a second lease holder that was granted the same epoch. The first
+     * holder keeps the epoch, and the second must acquire a new one ({@link SessionNumber}).
+     */
     private boolean isOfAnotherHolder(PendingFence asked) {
         PendingFence waiting = pending;
         Session first = waiting == null ? session : waiting.session();
@@ -228,7 +235,10 @@ public final class Mirror {
                 && !SessionNumber.sameHolder(first.conn(), asked.conn());
     }
 
-    /** The fence of the open session is repeated to change the label. It gets no reply. */
+    /**
+     * Stores a new label. A coordinator sends one by repeating the fence of the open session, and
+     * expects no reply.
+     */
     private void relabel(MirrorLabel next) {
         if (!next.equals(label)) {
             port.submit(
@@ -266,11 +276,13 @@ public final class Mirror {
     }
 
     /**
-     * Admits the pending session once three conditions hold.
+     * Admits the pending session once three conditions hold:
      *
      * <ol>
-     *   <li>No read lease of a lower epoch is valid. That coordinator could still answer reads.
-     *   <li>Every append has completed, so older changes take effect before the reply or never.
+     *   <li>The read lease granted to a lower epoch has expired. Until then, that epoch's
+     *       coordinator could still answer reads.
+     *   <li>Every append has completed, so that an older change takes effect either before the
+     *       reply to the fence or never.
      *   <li>The new epoch is durable.
      * </ol>
      */

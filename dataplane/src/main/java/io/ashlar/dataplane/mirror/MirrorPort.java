@@ -6,8 +6,8 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.function.Consumer;
 
 /**
- * The clock, network and device of a {@link Mirror}. All calls and callbacks run on the mirror's
- * thread.
+ * Gives a {@link Mirror} access to the clock, the network and its device. All calls and callbacks
+ * run on the mirror's thread.
  */
 public interface MirrorPort {
 

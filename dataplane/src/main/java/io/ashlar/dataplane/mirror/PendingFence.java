@@ -2,7 +2,10 @@ package io.ashlar.dataplane.mirror;
 
 import io.ashlar.dataplane.store.MirrorLabel;
 
-/** A fence that has not been admitted yet. A mirror keeps only the newest one. */
+/**
+ * A coordinator's request to open a session ({@code Fence}) that the mirror has not admitted yet. A
+ * mirror keeps only the newest one.
+ */
 record PendingFence(long epoch, long conn, long link, MirrorLabel label) {
 
     /** The session that this fence opens. */

@@ -3,8 +3,9 @@ package io.ashlar.dataplane.mirror;
 import io.ashlar.dataplane.message.Timing;
 
 /**
- * The time until which a mirror must not accept a higher epoch, because it has granted a read
- * lease, or may have granted one just before its process ended (protocol.md, H4).
+ * Tracks the read lease that a mirror has granted to its coordinator. Until the lease expires, the
+ * mirror must not accept a higher epoch. A restarted mirror assumes that it granted a read lease
+ * just before its previous process ended (protocol.md, H4).
  */
 final class ReadLease {
 

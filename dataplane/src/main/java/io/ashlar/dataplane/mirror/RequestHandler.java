@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Executes the requests of a mirror's current session. {@link Mirror} checks each against the
- * session on arrival. They are submitted to the device in arrival order, and answered only if the
- * session is still current.
+ * Executes the requests of a mirror's current session. {@link Mirror} has already checked on
+ * arrival that each request belongs to that session. Requests are submitted to the device in
+ * arrival order, and answered only if the session is still current.
  */
 final class RequestHandler {
 
@@ -26,8 +26,9 @@ final class RequestHandler {
     private final MirrorPort port;
 
     /**
-     * Requests that arrived while a resync start is in flight. If the device rejected the start, a
-     * later write could continue the old journal, and the list of stale blocks would be lost.
+     * Requests that are held back while the record that starts a resync is being appended. If they
+     * were not, and the device rejected that record, a later write could continue the old journal,
+     * and the list of stale blocks would be lost.
      */
     private final ArrayDeque<MirrorRequest> heldRequests = new ArrayDeque<>();
 
@@ -161,7 +162,10 @@ final class RequestHandler {
         sync(() -> mirror.reply(mirror.session(), new MirrorReply.Flushed(flush.id())));
     }
 
-    /** A failed sync is never retried. Its data may be lost, so the mirror becomes suspect (P5). */
+    /**
+     * Syncs the device and then runs {@code next}. A failed sync is never retried: the unsynced
+     * data may be lost, so the mirror is marked as suspect (P5).
+     */
     private void sync(Runnable next) {
         Session asked = mirror.session();
         port.submit(

@@ -5,7 +5,7 @@ package io.ashlar.dataplane.mirror;
  *
  * @param epoch the coordinator's epoch
  * @param conn the session number, which increases within the epoch
- * @param link the link on which its messages arrive
+ * @param link the id of the link on which the session's messages arrive
  */
 record Session(long epoch, long conn, long link) {
 

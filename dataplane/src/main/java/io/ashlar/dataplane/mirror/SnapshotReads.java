@@ -8,8 +8,9 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.function.Consumer;
 
 /**
- * Serves snapshot reads. They need no session: a snapshot point identifies the same data for ever,
- * so any mirror that has that point and the blocks returns the correct data.
+ * Serves a mirror's reads of snapshot data. These reads need no session with a coordinator. A
+ * snapshot's data never changes, so any mirror that has the snapshot point and the requested blocks
+ * returns the correct data.
  */
 final class SnapshotReads {
 

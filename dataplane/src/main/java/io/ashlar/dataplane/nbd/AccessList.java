@@ -53,7 +53,10 @@ public final class AccessList implements AccessRules {
                     access);
         }
 
-        /** A certificate with the common name "anonymous" matches no rule. */
+        /**
+         * Returns whether the rule matches a client's common name, which is empty without a
+         * certificate. A certificate with the common name "anonymous" matches no rule.
+         */
         boolean fits(String name) {
             return name.isEmpty() ? anonymous : !name.equals(ANONYMOUS) && client.matches(name);
         }

@@ -7,14 +7,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the payload bytes that all clients of a server hold together, because all event loops
- * share one heap. Each loop's {@link BytePool} takes bytes from it, and waits in FIFO order when
- * too few are free. Each connection also has a small private allowance, so that short requests
- * proceed when the budget is exhausted. Thread-safe and lock-free.
+ * Limits the payload bytes that all NBD clients of a server hold in memory together. The limit is
+ * server-wide because all event loops share one heap. Each loop's {@link BytePool} takes bytes from
+ * this budget, and waits in FIFO order when too few are free. Thread-safe and lock-free.
  *
- * <p>A spare share serves one request at a time of each connection that holds no other shared
- * bytes. Clients that read their replies thus make progress while stalled clients fill the budget.
- * A request gets at most half of the remaining spare share, so some is always left.
+ * <p>Two further amounts keep clients going when the budget is exhausted, for example by stalled
+ * clients:
+ *
+ * <ul>
+ *   <li>Each connection has a small private allowance, which is enough for short requests.
+ *   <li>A common reserve, the spare share, serves one request at a time for each connection that
+ *       holds nothing beyond its private allowance. A request gets at most half of what is left of
+ *       the reserve, so the reserve never runs out completely.
+ * </ul>
  */
 final class ByteBudget {
 
@@ -28,12 +33,12 @@ final class ByteBudget {
     private final ConcurrentLinkedQueue<BytePool> waiters = new ConcurrentLinkedQueue<>();
 
     /**
-     * Creates a budget of {@code capacity} bytes, which a single request may exceed if nothing else
-     * is held.
+     * Creates a budget of {@code capacity} bytes. A single request may exceed the capacity if no
+     * other request holds bytes.
      *
      * @param ownBytes the private allowance of each connection
      * @param spareBytes the size of the spare share, in addition to the capacity
-     * @param held counts all held bytes
+     * @param held the metric that counts all held bytes
      */
     ByteBudget(long capacity, long ownBytes, long spareBytes, Counter held) {
         this.capacity = capacity;
@@ -96,7 +101,7 @@ final class ByteBudget {
         return false;
     }
 
-    /** Returns bytes of the spare share. */
+    /** Releases bytes back to the spare share. */
     void giveSpare(long bytes) {
         spareUsed.addAndGet(-bytes);
         wakeSpareWaiter();
@@ -107,7 +112,7 @@ final class ByteBudget {
         waiters.forEach(BytePool::wakeSpareWaiterSoon);
     }
 
-    /** Returns bytes. */
+    /** Releases bytes back to the budget. */
     void give(long bytes) {
         used.addAndGet(-bytes);
         wakeFirst();

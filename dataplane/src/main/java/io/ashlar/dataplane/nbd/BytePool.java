@@ -7,19 +7,19 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 
 /**
- * Distributes the {@link ByteBudget} among the connections of one event loop in FIFO order, so that
- * none starves. A connection that holds bytes but does not send its payload or read its replies is
- * dropped when others need the bytes. Confined to its loop, except for methods that end in {@code
- * Soon}.
+ * Distributes the server's {@link ByteBudget} among the connections of one event loop in FIFO
+ * order, so that no connection starves. If a connection holds bytes but its client neither finishes
+ * sending a payload nor reads its replies, the connection is dropped when others need the bytes.
+ * Confined to its loop, except for the methods whose names end in {@code Soon}.
  */
 final class BytePool {
 
-    /** A connection of the loop. */
+    /** A connection on this loop that may hold bytes of the budget. */
     interface Holder {
 
         /**
-         * Returns whether it has held bytes without progress for {@code stallNanos}; see {@link
-         * StallDetector}.
+         * Returns whether the connection has held bytes without progress for {@code stallNanos};
+         * see {@link StallDetector}.
          */
         boolean stalled(long nowNanos, long stallNanos);
 
@@ -40,8 +40,8 @@ final class BytePool {
     }
 
     /**
-     * Takes bytes for a window that already has {@code holds}. If they are not free, the window is
-     * queued and woken later.
+     * Takes bytes for a connection's window that already holds {@code holds} bytes. If the bytes
+     * are not free, the window is queued and woken later.
      */
     boolean take(Window window, long holds, long bytes) {
         long shared = budget.shared(holds, bytes);
@@ -79,7 +79,9 @@ final class BytePool {
         return budget.shared(0, holds) == 0;
     }
 
-    /** Returns bytes of a window that still has {@code holds} afterwards. */
+    /**
+     * Releases bytes of a connection's window, which still holds {@code holds} bytes afterwards.
+     */
     void give(Window window, long holds, long bytes) {
         budget.count(-bytes);
         long all = budget.shared(holds, bytes);

@@ -6,7 +6,10 @@ interface ClientConnection {
     /** Starts or stops reading from the socket. */
     void reading(boolean wanted);
 
-    /** Returns whether the client is known to be connected. If not, a pump follows once it is. */
+    /**
+     * Returns whether the client is known to be connected. If not, {@code Transmission.pump} is
+     * called again once the client is found to be connected.
+     */
     boolean present();
 
     /** Schedules a flush of the outbox. */

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the client requests for one volume at this server, and logs when clients attach and
- * detach. Only the volume's loop writes, so no request needs an atomic read-modify-write. Any
- * thread may read.
+ * Counts the client requests for one volume on this server, and logs when clients attach and
+ * detach. Only the volume's loop updates the counters, so an update needs no atomic
+ * read-modify-write. Any thread may read them.
  */
 final class ClientMetrics {
 

@@ -10,25 +10,32 @@ import io.netty.channel.socket.SocketChannelConfig;
 import java.time.Duration;
 
 /**
- * Queries the kernel for the TCP state of a client's connection. Runs on the connection's loop.
+ * Queries the kernel for the TCP state of a client's connection, to find out whether the client is
+ * still there. Runs on the connection's loop.
  *
- * <p>A client that gets no replies eventually resends its writes to another server. The copies that
- * it sent here must not be executed after that (nbd.md, "Client failover").
+ * <p>A client that gets no replies eventually gives up this connection and resends its writes to
+ * another server. This server must detect that, because the copies that it received must not be
+ * executed afterwards (nbd.md, "Client failover").
  */
 final class ClientSocket {
 
     /**
-     * The consecutive checks that must fail. A single one may fall between a probe and its answer.
+     * The number of consecutive checks that must fail before a client counts as unresponsive. A
+     * single check may happen to run between a TCP probe and its answer.
      */
     private static final int CHECKS = 2;
 
     /**
-     * The keep-alive probes or retransmissions that must be unanswered. A healthy kernel with a
-     * closed window may ignore one of two probes within half a second (tcp_invalid_ratelimit).
+     * The number of keep-alive probes or retransmissions that must be unanswered for a check to
+     * fail. One is not enough: a healthy kernel whose receive window is closed may ignore one of
+     * two probes that arrive within half a second (tcp_invalid_ratelimit).
      */
     private static final int UNANSWERED_PROBES = 2;
 
-    /** With fewer unread bytes, flow control cannot be holding back the client's close. */
+    /**
+     * If fewer bytes than this are unread, TCP flow control cannot be holding back the client's
+     * FIN.
+     */
     private static final int CONGESTED_BYTES = 16 << 10;
 
     private final Channel channel;
@@ -59,10 +66,11 @@ final class ClientSocket {
     }
 
     /**
-     * Returns whether a close may be queued in the client's kernel behind unread data.
+     * Returns whether the client may have closed the connection, with its FIN still queued in its
+     * kernel behind data that this server has not read.
      *
-     * @param taken bytes read from the socket but not processed; the client may not have seen the
-     *     larger window yet
+     * @param taken the bytes that were read from the socket but not processed. They count as
+     *     unread, because the client may not have learned of the freed receive window yet
      */
     boolean mayHideClose(long taken) {
         return channel instanceof EpollSocketChannel socket

@@ -3,7 +3,7 @@ package io.ashlar.dataplane.nbd;
 /**
  * The cumulative client I/O of one volume through this server.
  *
- * @param writes the number of writes, including trims and zero writes
+ * @param writes the number of writes, including trim and write-zeroes requests
  * @param seconds the sum of all request latencies
  */
 public record ClientTotals(

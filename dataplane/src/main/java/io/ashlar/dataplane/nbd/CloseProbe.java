@@ -4,9 +4,10 @@ import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects a close that is queued in the client's kernel behind data that this server has not read.
- * It sends one byte: the client's kernel answers with a reset if the socket is closed, and
- * acknowledges the byte otherwise. Runs on the connection's loop.
+ * Detects that a client has closed its socket even though the FIN has not arrived, because it is
+ * queued in the client's kernel behind data that this server has not read. The probe sends one byte
+ * to the client. The client's kernel answers with a reset if the socket is closed, and acknowledges
+ * the byte otherwise. Runs on the connection's loop.
  */
 final class CloseProbe {
     private static final long POLL_MILLIS = 2;
@@ -29,8 +30,9 @@ final class CloseProbe {
     /**
      * Creates a probe for a client that is assumed to be connected.
      *
-     * @param send sends at least one byte to the client
-     * @param answered runs when the client's kernel has acknowledged it or reset the connection
+     * @param send the action that sends at least one byte to the client
+     * @param answered the action to run when the client's kernel has acknowledged that byte or
+     *     reset the connection
      */
     CloseProbe(EventLoop loop, ClientSocket socket, Runnable send, Runnable answered) {
         this.loop = loop;
@@ -46,7 +48,10 @@ final class CloseProbe {
         }
     }
 
-    /** Sends a probe if the client may be gone. A reply to the client must be outstanding. */
+    /**
+     * Sends a probe if the client may be gone. A reply to the client must be outstanding, because
+     * the probe is a byte of that reply.
+     */
     void ask() {
         if (state == State.IN_DOUBT) {
             state = State.ASKED;

@@ -3,11 +3,12 @@ package io.ashlar.dataplane.nbd;
 import java.util.function.Predicate;
 
 /**
- * An event sent to all connections of a running server. Each connection that it applies to closes
- * once its requests in flight are answered.
+ * An event that is sent to all connections of a running server, and asks some of them to close.
+ * Each affected connection closes once its requests in flight are answered.
  *
  * @param why the reason, for the log
- * @param appliesTo evaluated on the connection's loop
+ * @param appliesTo the test for whether a connection is affected; it is evaluated on that
+ *     connection's loop
  */
 record DisconnectRequest(String why, Predicate<TransmissionHandler> appliesTo) {
 

@@ -5,19 +5,25 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 
 /**
  * Keeps one volume from filling the link and device queues that it shares with other volumes. While
- * another volume on this server is busy, each has the same small limit on reads and writes in
- * flight, and further requests wait in their connections. A volume that is the only busy one has no
- * limit.
+ * two or more volumes on this server are busy, each of them has the same small limit on reads and
+ * writes in flight, and further requests wait in their connections. A volume that is the only busy
+ * one has no limit.
  *
  * <p>There is one instance for each connection, confined to its loop. A connection may always have
- * one request in flight, so it never waits for another connection's replies.
+ * one request in flight, so it never has to wait for another connection's requests to complete.
  */
 final class FairShare {
 
-    /** The bandwidth-delay product of 10 Gbit/s and a round trip of 0.4 ms. */
+    /**
+     * The bytes that a volume may have in flight while other volumes are busy. This is the
+     * bandwidth-delay product of 10 Gbit/s and a round trip of 0.4 ms.
+     */
     private static final long SHARE_BYTES = 512 << 10;
 
-    /** The minimum weight of a request, which limits a share to 32 requests. */
+    /**
+     * Every read or write counts as at least this many bytes, which limits a volume's share to 32
+     * requests.
+     */
     private static final long MIN_WEIGHT_BYTES = 16 << 10;
 
     private final VolumeActivity.Volume volume;

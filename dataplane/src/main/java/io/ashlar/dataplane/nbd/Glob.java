@@ -1,9 +1,10 @@
 package io.ashlar.dataplane.nbd;
 
 /**
- * A pattern in which {@code *} matches zero or more characters. Matching takes time proportional to
- * the product of both lengths at worst. A backtracking regular expression would be exponential in
- * the number of stars, on text that clients choose.
+ * A pattern in which {@code *} matches zero or more characters. In the worst case, matching takes
+ * time proportional to the pattern's length times the text's length. A regular expression is not
+ * used, because clients choose the text, and backtracking can take time exponential in the number
+ * of stars.
  */
 record Glob(String pattern) {
 

@@ -6,8 +6,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits the connections that are waiting for their client during the handshake. When the limit is
- * reached, the oldest is closed, so idle connections cannot lock out a real client. Thread-safe.
+ * Limits the number of connections that are in the handshake and waiting for their client to send
+ * something. When the limit is reached, the oldest such connection is closed, so that idle
+ * connections cannot lock out a real client. Thread-safe.
  */
 final class HandshakeGate {
 

@@ -45,7 +45,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
 
     private static final Logger LOG = LoggerFactory.getLogger(HandshakeHandler.class);
 
-    /** Short, so that closing a dead connection does not wait for TLS close_notify to be sent. */
+    /**
+     * The timeout for sending TLS close_notify. It is short, so that a dead connection closes
+     * quickly.
+     */
     private static final long CLOSE_NOTIFY_MILLIS = 200;
 
     /** How long a client has to read the last replies of a failed handshake. */
@@ -61,9 +64,9 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     private Optional<Future<?>> timer = Optional.empty();
 
     /**
-     * Caches the exports that were listed to this client. Clients query each listed export, which
-     * would otherwise cost one metadata query each. The reference is soft because many clients may
-     * hold long lists.
+     * Caches the exports that were listed to this client. Clients usually query every listed
+     * export, and without the cache each query would go to the metadata group. The reference is
+     * soft because many clients may each hold a long list.
      */
     private SoftReference<Map<String, ExportInfo>> listed = new SoftReference<>(Map.of());
 
@@ -79,7 +82,10 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
         this.handshake = Handshake.plain(tls, this::access, limits.options());
     }
 
-    /** A snapshot has the access of its volume, but is at most read-only. */
+    /**
+     * Returns the client's access to an export. A snapshot has the same access rules as its volume,
+     * but is never writable.
+     */
     private Access access(String name) {
         Access access = service.rules().access(client, AccessRules.volume(name));
         return SnapshotName.of(name).isPresent() && access == Access.READ_WRITE
@@ -298,8 +304,8 @@ final class HandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Starts the timeout for the client's next option. It restarts after each directory answer,
-     * because a client may query a long list of volumes over a slow network.
+     * Starts the timeout for the client's next option. The timeout restarts after each answer from
+     * the volume directory, because a client may query a long list of volumes over a slow network.
      */
     private void awaitClient() {
         if (finished) {

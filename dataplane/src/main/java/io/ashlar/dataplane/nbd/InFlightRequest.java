@@ -8,11 +8,11 @@ import io.ashlar.dataplane.volume.Reply;
 /**
  * A request that was submitted to the volume and awaits its result.
  *
- * @param transmission its connection
- * @param request its header
- * @param cost the bytes that it took from the window
- * @param startNanos when it was submitted
- * @param answer turns the volume's result into the client's reply
+ * @param transmission the connection on which the request arrived
+ * @param request the request's header
+ * @param cost the bytes that the request reserved in the connection's {@code Window}
+ * @param startNanos the time at which the request was submitted
+ * @param answer the function that turns the volume's result into the client's reply
  */
 record InFlightRequest<T>(
         Transmission transmission,

@@ -6,24 +6,30 @@ import java.time.Duration;
 /**
  * The resource limits for the NBD clients of a server.
  *
- * @param connections the most open connections; further ones are closed when accepted
- * @param handshakes the most connections that wait for their client in the handshake; a new one
- *     evicts the oldest
- * @param handshakeTime the time for a client to query or choose an export, counted from accepting
- *     and from each answer about exports
- * @param options the most options in one handshake before the connection is closed; each listed
- *     export allows four more
- * @param optionBytes the longest option that is read; longer ones are refused. At least 8 KiB
+ * @param connections the most open connections; further ones are closed as soon as they are
+ *     accepted
+ * @param handshakes the most connections that may be waiting for their client during the handshake;
+ *     a new one evicts the oldest
+ * @param handshakeTime the time within which a client must query or choose an export. It starts
+ *     when the connection is accepted, and restarts after each answer about exports
+ * @param options the most options that a client may send in one handshake before its connection is
+ *     closed; the limit grows by four for each export that is listed to the client
+ * @param optionBytes the length of the longest option that is read; longer ones are refused. At
+ *     least 8 KiB
  * @param requests the most requests in flight on one connection; further ones wait in the socket
- * @param connectionBytes the most payload in flight on one connection; at least the longest request
- * @param serverBytes the most payload in flight on all connections together
- * @param ownBytes the payload that each connection may hold in addition, regardless of others
- * @param spareBytes an additional share for one request at a time of each connection that holds
- *     nothing else, so that it progresses while stalled clients fill {@code serverBytes}
- * @param stallTime the time in which a client that holds payload bytes must transfer 1 MiB or
- *     finish; otherwise it is dropped if others are waiting for bytes
- * @param silence how long a client's machine may acknowledge nothing before it is dropped, because
- *     it may have moved to another server. Detection takes up to 1.5 times as long. At least 1 s
+ * @param connectionBytes the most payload bytes in flight on one connection; at least the size of
+ *     the longest request
+ * @param serverBytes the most payload bytes in flight on all connections together
+ * @param ownBytes the payload bytes that each connection may always hold; they do not count towards
+ *     {@code serverBytes}
+ * @param spareBytes the size of a reserve in addition to {@code serverBytes}. A connection that
+ *     holds no more than {@code ownBytes} may use it for one request at a time, and so makes
+ *     progress even while stalled clients use up {@code serverBytes}
+ * @param stallTime the time within which a client that holds payload bytes must transfer 1 MiB or
+ *     finish its transfer; otherwise it is dropped if other clients are waiting for bytes
+ * @param silence how long a client's machine may acknowledge nothing before the connection is
+ *     dropped, because the client may have moved to another server. Detection takes up to 1.5 times
+ *     as long. At least 1 s
  */
 public record NbdLimits(
         int connections,
@@ -71,10 +77,11 @@ public record NbdLimits(
     }
 
     /**
-     * Returns the limits for a heap size. Payloads get an eighth of the heap, because with three
-     * mirrors a server holds three times that, mostly for other servers. The budget is at least the
-     * longest request, and small enough not to overflow a link to a mirror on a slow network. The
-     * spare share adds a quarter.
+     * Returns the limits for a heap size. The payloads of this server's clients get an eighth of
+     * the heap. With three mirrors, a server holds about three times that amount, mostly as writes
+     * from other servers. The budget is at least the size of the longest request, and small enough
+     * not to overflow the send queue of a link to a mirror on a slow network. The spare share adds
+     * a quarter of the budget.
      */
     static NbdLimits fitting(long heapBytes) {
         long serverBytes = Math.clamp(heapBytes / 8, ExportReply.MAX_PAYLOAD, LINK_BYTES);

@@ -34,12 +34,12 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Serves volumes to NBD clients on TCP addresses and unix sockets. {@link #start} and {@link
- * #close} are called once each, by one thread that is not an event loop; all else runs on the given
- * loops.
+ * #close} must be called once each, by one thread that is not an event loop. All other work runs on
+ * the event loops that are passed to the constructor.
  */
 public final class NbdServer implements AutoCloseable {
 
-    /** A listening socket, and its address with the port that was bound. */
+    /** A listening socket and its address, including the port that was actually bound. */
     private record Listening(SocketAddress address, Channel channel) {}
 
     private static final int BACKLOG = 1024;

@@ -7,19 +7,22 @@ import io.netty.channel.ChannelOutboundBuffer;
 import java.util.ArrayDeque;
 
 /**
- * The send queue for a connection's replies. They wait as heap arrays, and are copied into pooled
- * direct buffers only while the channel is writable. Many small replies thus share a system call,
- * and a slow reader holds no direct memory beyond the channel's high-water mark.
+ * The send queue for a connection's replies. Replies wait as heap arrays, and are copied into
+ * pooled direct buffers only while the channel is writable. Many small replies thus share a system
+ * call, and a client that reads slowly ties up no direct memory beyond the channel's high-water
+ * mark.
  *
- * <p>A reply's cost is returned to the window only when the socket has accepted it, so memory stays
- * bounded however slowly the client reads. Confined to the channel's loop.
+ * <p>The bytes that a request reserved in the connection's {@code Window} are released only when
+ * the socket has accepted the reply, so memory use stays bounded however slowly the client reads.
+ * Confined to the channel's loop.
  */
 final class Outbox {
 
     private static final int PIECE_BYTES = 256 << 10;
 
     /**
-     * A slice of an array. A {@code cost} that is not negative is returned once the slice is sent.
+     * A part of a reply, as a slice of an array. Unless {@code cost} is negative, that many bytes
+     * of the connection's window are released once the slice is sent.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Part(byte[] bytes, int from, int to, long cost) {}
@@ -62,7 +65,10 @@ final class Outbox {
         ahead = 0;
     }
 
-    /** Appends the last part of a reply to a request that took {@code cost} of the window. */
+    /**
+     * Appends the last part of a reply. {@code cost} is the number of bytes that its request
+     * reserved in the window.
+     */
     void addLast(byte[] bytes, int from, int to, long cost) {
         held += cost;
         append(new Part(bytes, from + ahead, to, cost));
@@ -70,7 +76,8 @@ final class Outbox {
     }
 
     /**
-     * Queues the next byte of the next reply's {@code magic} as a probe, if nothing else is queued.
+     * Queues one byte as a close probe, if nothing else is queued. The byte is the next one of
+     * {@code magic}, with which every reply starts, so it can be sent before the reply is known.
      */
     void addAhead(byte[] magic) {
         if (parts.isEmpty() && ahead < magic.length) {

@@ -6,7 +6,8 @@ import io.ashlar.dataplane.nbd.protocol.RequestHeader;
 
 /**
  * Splits the structured reply to a read into data chunks, and hole chunks for long runs of zeros.
- * All data is available, so the last content chunk also ends the reply.
+ * The whole read has already succeeded, so the last of these chunks carries the DONE flag, and no
+ * separate final chunk is needed.
  */
 final class ReadReply {
 

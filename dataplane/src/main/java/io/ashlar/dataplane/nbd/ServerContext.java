@@ -47,7 +47,7 @@ record ServerContext(
                 new ConcurrentHashMap<>());
     }
 
-    /** Returns the stall detector of a loop, for use on that loop only. */
+    /** Returns the object that detects when an event loop was paused. Use it on that loop only. */
     Wakefulness wakefulness(EventLoop loop) {
         return watched.computeIfAbsent(loop, Wakefulness::new);
     }

@@ -2,7 +2,8 @@ package io.ashlar.dataplane.nbd;
 
 /**
  * Detects a connection that holds buffer space without transferring data. It compares byte counts
- * between checks, so transfers need no clock reads. Confined to its loop.
+ * from one periodic check to the next, so that the I/O path need not read the clock. Confined to
+ * its loop.
  */
 final class StallDetector {
 

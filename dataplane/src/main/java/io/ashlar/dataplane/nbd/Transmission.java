@@ -19,20 +19,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The transmission phase of one connection. It parses requests, admits them through the window,
- * submits them to the volume, and queues replies in the order of completion. Runs on the volume's
- * loop.
+ * Runs the transmission phase of one NBD connection. It parses requests, reserves space for them in
+ * the connection's {@code Window}, submits them to the volume, and queues the replies in the order
+ * of completion. Runs on the volume's loop.
  *
- * <p>A request that does not fit into the window is <em>parked</em>: nothing after its header is
- * read. A request that exceeds the volume's {@link FairShare}, or waits for a {@link CloseProbe},
- * is <em>deferred</em>: reading continues, because a client's close is seen only after all earlier
- * data has been read.
+ * <p>A request can wait in two ways:
+ *
+ * <ul>
+ *   <li>It is "parked" if it does not fit into the window. Nothing after its header is read from
+ *       the socket.
+ *   <li>It is "deferred" if it exceeds the volume's {@link FairShare}, or waits for a {@link
+ *       CloseProbe}. Reading continues, because the server sees that a client has closed the
+ *       connection only after it has read all earlier data.
+ * </ul>
  */
 final class Transmission implements BytePool.Holder {
 
     private static final byte[] NOTHING = {};
 
-    /** A complete, valid request that has taken {@code cost} bytes of the window. */
+    /**
+     * A complete, valid request that has reserved {@code cost} bytes of the connection's window.
+     */
     private record Received(RequestHeader header, long cost, Runnable submit) {}
 
     private final ArrayDeque<Received> deferred = new ArrayDeque<>();
@@ -189,7 +196,10 @@ final class Transmission implements BytePool.Holder {
         return !window.idle();
     }
 
-    /** After {@link #close}, releases the window of requests that never completed. */
+    /**
+     * Releases the window space of requests that never completed. Call it only after {@link
+     * #close}.
+     */
     void forget() {
         window.close();
     }
@@ -219,7 +229,8 @@ final class Transmission implements BytePool.Holder {
     }
 
     private boolean step() {
-        // Even while throttled: deferred requests hold bytes that other volumes may need.
+        // Submit deferred requests even while throttled, because they hold bytes that other volumes
+        // may need.
         if (!deferred.isEmpty() && mayBegin(deferred.element().header())) {
             deferred.remove().submit().run();
             return !closed;

@@ -21,14 +21,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Connects a {@link Transmission} to its channel, and detects clients that have disconnected. Runs
- * on the volume's loop. Replies that complete during a socket read are flushed together when the
- * read ends, and others at the end of the loop iteration.
+ * on the volume's loop. Replies that become ready while Netty is reading from the socket are
+ * flushed together when that read ends. Other replies are flushed at the end of the loop iteration.
  */
 final class TransmissionHandler extends ChannelInboundHandlerAdapter implements ClientConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransmissionHandler.class);
 
-    /** How long a departed client's requests keep their bytes. Longer than any takeover. */
+    /**
+     * How long the unfinished requests of a disconnected client keep their part of the byte budget.
+     * This is longer than any takeover.
+     */
     private static final Duration ORPHAN_TIMEOUT = Duration.ofSeconds(30);
 
     private final Channel channel;
@@ -168,8 +171,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     }
 
     /**
-     * Handles a stall of the loop. A client that has closed its side may have moved to another
-     * server, so nothing is executed until its remaining input shows whether it sent NBD_CMD_DISC.
+     * Runs after the event loop was paused. A client that has closed its side meanwhile may have
+     * moved to another server. So none of its requests is executed until its remaining input shows
+     * whether it sent NBD_CMD_DISC.
      */
     private void wake() {
         if (!inputClosed && !transmission.ending() && socket.closedByClient()) {
@@ -210,9 +214,9 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
     }
 
     /**
-     * Handles a roll call before another client attaches. If this client has closed, its remaining
-     * requests are not executed. They are still read, to choose between an orderly close and a
-     * reset.
+     * Checks whether this client has closed the connection, because another client is attaching (a
+     * roll call). If so, its remaining requests are not executed. They are still read, in order to
+     * choose between an orderly close and a reset.
      */
     private void leaveIfClosed() {
         if (!transmission.ending() && socket.closedByClient()) {
@@ -246,7 +250,7 @@ final class TransmissionHandler extends ChannelInboundHandlerAdapter implements 
         }
     }
 
-    /** Closes in order if every request was answered, and resets the connection otherwise. */
+    /** Closes the connection gracefully if every request was answered, and resets it otherwise. */
     private void finishClose(UnprocessedRequests requests) {
         if (requests.unanswered()) {
             abort("the client disconnected with requests in flight");

@@ -6,7 +6,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the volumes that have clients on this server, and whether several are busy. Thread-safe.
+ * Tracks the volumes that have clients on this server, and whether more than one of these volumes
+ * is busy with requests. {@code FairShare} limits a volume only while another one is busy.
+ * Thread-safe.
  */
 final class VolumeActivity {
 
@@ -14,12 +16,15 @@ final class VolumeActivity {
     private static final long BUSY_NANOS = 100_000_000;
 
     /**
-     * The minimum interval between a volume's reports, so that requests rarely take the shared
-     * lock.
+     * The minimum interval at which a volume reports that it is busy, so that requests rarely take
+     * the shared lock.
      */
     private static final long REPORT_NANOS = 10_000_000;
 
-    /** Includes the loop, because a volume that is recreated under its name may run on another. */
+    /**
+     * Identifies a volume by its name and event loop. The loop is included because a volume that is
+     * deleted and recreated under the same name may run on another loop.
+     */
     private record Key(String name, Executor loop) {}
 
     private record Activity(Volume of, long nanos) {}
@@ -77,8 +82,8 @@ final class VolumeActivity {
         }
 
         /**
-         * Returns whether it has {@code share} bytes or more in flight while another volume is
-         * busy.
+         * Returns whether this volume has {@code share} bytes or more in flight while another
+         * volume is busy.
          */
         boolean exceeds(long share) {
             return othersBusy && bytes >= share;

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.nbd;
 
 /**
- * Limits the requests and payload bytes in flight on one connection. A request counts from its
- * header until the socket has accepted its reply. While the window is full the socket is not read,
- * so TCP flow control slows the client. Confined to the connection's loop.
+ * Limits the requests and payload bytes in flight on one connection. A request counts as in flight
+ * from the arrival of its header until the socket has accepted its reply. While the window is full
+ * the socket is not read, so TCP flow control slows the client. Confined to the connection's loop.
  */
 final class Window {
 

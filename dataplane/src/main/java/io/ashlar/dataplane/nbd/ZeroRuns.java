@@ -4,8 +4,9 @@ import io.ashlar.common.block.Blocks;
 import java.util.Arrays;
 
 /**
- * Finds long runs of zeros in read data, so that they can be sent as holes. Scanning a block stops
- * at its first non-zero byte, and scanning zeros is cheaper than sending them.
+ * Finds long runs of zeros in read data, so that they can be sent as holes. The scan is cheap: in a
+ * block with data it stops at the first non-zero byte, and scanning a block of zeros costs less
+ * than sending it.
  */
 final class ZeroRuns {
 

@@ -1,10 +1,11 @@
 /**
  * The NBD server, through which clients such as qemu, libnbd and the Linux kernel attach volumes.
  *
- * <p>It implements the NBD specification (doc/proto.md: fixed newstyle, with extended headers).
- * {@code nbd.md} lists its choices and deviations. {@link
- * io.ashlar.dataplane.nbd.protocol.Handshake} and {@link io.ashlar.dataplane.nbd.Transmission} hold
- * the protocol logic, and two channel handlers connect them to sockets.
+ * <p>It implements the NBD specification (doc/proto.md in the NBD project) with fixed newstyle
+ * negotiation and extended headers. {@code nbd.md} lists where this server makes a choice or
+ * deviates from the specification. {@link io.ashlar.dataplane.nbd.protocol.Handshake} and {@link
+ * io.ashlar.dataplane.nbd.Transmission} hold the protocol logic, and two channel handlers connect
+ * them to sockets.
  */
 @NullMarked
 package io.ashlar.dataplane.nbd;

@@ -30,12 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Netty handler of one connection between servers: the hello exchange, then messages and
- * heartbeats. Runs on the channel's event loop; an accepted channel moves to its shard's loop after
- * the hello.
+ * The Netty handler of one connection between servers. It performs the hello exchange, and then
+ * carries messages and heartbeats. Runs on the channel's event loop; an accepted channel moves to
+ * its shard's loop after the hello.
  *
- * <p>Owns the frame reader and the outbox, and orders the {@link LinkHandler} events. Invalid input
- * closes this connection and affects nothing else.
+ * <p>It owns the frame reader and the send queue, and delivers the {@link LinkHandler} events in
+ * order. Invalid input closes this connection and affects nothing else.
  */
 final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
 
@@ -70,7 +70,8 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
      * Creates the handler of an outgoing or accepted channel.
      *
      * @param called the server that this side connected to; empty for an accepted channel
-     * @param home maps the shard in the hello to the loop for an accepted link
+     * @param home a function that chooses the event loop for an accepted link, given the shard
+     *     number in the hello
      */
     LinkChannel(
             Channel channel,
@@ -100,7 +101,8 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /**
-     * The accepting side waits twice as long, because the connecting side is the one that reacts.
+     * Returns the heartbeat timeout. The accepting side waits twice as long, so that the connecting
+     * side, which has to reconnect, detects a failure first.
      */
     private Duration silenceTimeout(LinkConfig config) {
         return called.isPresent() ? config.silence() : Durations.times(config.silence(), 2, 1);
@@ -114,7 +116,10 @@ final class LinkChannel<S, R> extends ChannelInboundHandlerAdapter implements Fr
         awaitHello(HELLO_CHECKS);
     }
 
-    /** Times the hello in steps, so that a stall of this loop uses up only one of them. */
+    /**
+     * Waits for the hello. The timeout is split into several timers, so that a long stall of this
+     * loop uses up only one of them.
+     */
     private void awaitHello(int checksLeft) {
         var _ =
                 channel.eventLoop()

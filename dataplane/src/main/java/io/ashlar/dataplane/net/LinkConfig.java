@@ -4,16 +4,18 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The timeouts and limits of links.
+ * The timeouts and limits of the links between servers.
  *
  * @param connectTimeout the timeout of a connection attempt; at least 1 ms
  * @param helloTimeout the timeout of the hello exchange
- * @param minBackoff the initial delay between a failure and the next attempt
- * @param maxBackoff the longest such delay; it resets to {@code minBackoff} after a link or attempt
- *     that lasted longer than this
- * @param maxOutboundBytes the bytes that one link may queue for sending before it is closed; at
- *     least 2 MiB, to hold any frame
- * @param maxAccepted the connections that a listener accepts; further ones are closed immediately
+ * @param minBackoff the initial delay between a failure and the next connection attempt
+ * @param maxBackoff the longest delay between a failure and the next connection attempt. The delay
+ *     returns to {@code minBackoff} after a link or attempt that lasted longer than {@code
+ *     maxBackoff}
+ * @param maxOutboundBytes the most bytes that one link may queue for sending; a link that exceeds
+ *     this is closed. At least 2 MiB, so that any frame fits
+ * @param maxAccepted the most connections that a listener keeps open; further ones are closed
+ *     immediately
  * @param silence how long the connecting side may receive nothing before it closes the link; the
  *     accepting side waits twice as long. At least 4 ms
  * @param tls the TLS contexts; empty for plain TCP

@@ -1,11 +1,12 @@
 package io.ashlar.dataplane.net;
 
 /**
- * Receives the events of links, on each link's event loop: {@code up} once, {@code received} any
- * number of times, then {@code down} once. No event is delivered from within a call to the link.
+ * Receives the events of links, on each link's event loop. For each link, {@code up} is called
+ * once, then {@code received} any number of times, and then {@code down} once. An event is never
+ * delivered synchronously from within a call to the link, such as {@code send} or {@code close}.
  *
- * @param <S> the messages that this side sends
- * @param <R> the messages that it receives
+ * @param <S> the type of the messages that this side sends
+ * @param <R> the type of the messages that this side receives
  */
 public interface LinkHandler<S, R> {
 

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The counters and rate-limited warnings of a process's links. It logs at most one warning a
- * second, and repeats the same warning about a host only after ten minutes, because connectors
- * retry indefinitely. Thread-safe; create one for each registry.
+ * Maintains the counters for a process's links, and logs warnings about them. It logs at most one
+ * warning a second, and repeats the same warning about a host only after ten minutes, because
+ * failed connections are retried indefinitely. Thread-safe; create one instance for each metric
+ * registry.
  */
 public final class LinkMetrics {
 

@@ -3,15 +3,15 @@ package io.ashlar.dataplane.net;
 import java.time.Duration;
 
 /**
- * Decides a link's heartbeat interval, and whether the remote server has timed out. Time is passed
- * in as nanoseconds of any monotonic clock.
+ * Decides a link's heartbeat interval, and whether the remote server has timed out. The caller
+ * passes in the time, as nanoseconds of any monotonic clock.
  *
- * <p>A link that has sent no message for a while becomes idle: it sends a quarter as many
+ * <p>A link that has sent no message for a while becomes idle. It then sends a quarter as many
  * heartbeats, as long as each is answered. The next message ends the idle state and restarts the
  * timeout, so failures are detected as quickly as on an active link.
  *
- * <p>A stall of the local event loop never causes a timeout. The check is skipped once after a
- * stall, so that the loop can first read what arrived meanwhile.
+ * <p>A stall of the local event loop never causes a timeout. The timeout check is skipped once
+ * after a stall, so that the loop can first read the data that arrived meanwhile.
  */
 final class LinkPace {
     /** The number of heartbeats within one timeout. */
@@ -55,8 +55,8 @@ final class LinkPace {
     /**
      * Records that a message is sent, and returns whether the link was idle.
      *
-     * @param routine whether idle links also carry this message; the link is then idle again after
-     *     the next reply
+     * @param routine whether the message is a periodic one that idle links also carry; if so, the
+     *     link becomes idle again after the next reply
      */
     boolean used(boolean routine) {
         boolean wasIdle = isIdle();

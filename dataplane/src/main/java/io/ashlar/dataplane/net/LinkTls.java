@@ -8,12 +8,15 @@ import io.netty.handler.ssl.SslHandler;
 /**
  * The contexts for mutual TLS between servers.
  *
- * @param accepting requires a certificate from the connecting server
- * @param connecting presents this server's certificate
+ * @param accepting the context for incoming connections, which requires a certificate from the
+ *     connecting server
+ * @param connecting the context for outgoing connections, which presents this server's certificate
  */
 public record LinkTls(SslContext accepting, SslContext connecting) {
 
-    /** Short, so that closing a dead link does not wait for TLS close_notify to be sent. */
+    /**
+     * The timeout for sending TLS close_notify. It is short, so that a dead link closes quickly.
+     */
     private static final long CLOSE_NOTIFY_MILLIS = 100;
 
     SslHandler accept(ByteBufAllocator memory) {

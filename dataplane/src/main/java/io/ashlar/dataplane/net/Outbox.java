@@ -6,19 +6,23 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 
 /**
- * The send queue of a link. Frames are copied into direct buffers (chunks), which are written when
- * full or at the end of the loop iteration. While the socket is congested, a chunk is filled
- * completely first, so that memory use stays close to the queued bytes. Confined to the link's
- * loop.
+ * The send queue of a link. Frames are copied into direct buffers (chunks). A chunk is written to
+ * the socket when it is full, or at the end of the event loop iteration. While the socket is
+ * congested, only full chunks are written, so that memory use stays close to the number of queued
+ * bytes. Confined to the link's loop.
  *
- * <p>Copying is deliberate: NIO copies a heap array to direct memory anyway, and frames that share
- * a chunk also share its buffer, promise and iovec (wire.md, "How frames are written").
+ * <p>The copy is deliberate. NIO would copy a heap array to direct memory anyway, and frames that
+ * share a chunk need only one buffer, one Netty promise and one iovec (wire.md, "How frames are
+ * written").
  */
 final class Outbox {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** Small, because most iterations send little and each loop caches small buffers. */
+    /**
+     * The size of the first chunk. It is small, because most loop iterations send little, and each
+     * loop caches small buffers.
+     */
     private static final int FIRST_CHUNK_BYTES = 8 << 10;
 
     private final Channel channel;

@@ -161,7 +161,8 @@ public final class PeerConnector implements AutoCloseable {
         }
         long min = endpoint.config().minBackoff().toNanos();
         long max = endpoint.config().maxBackoff().toNanos();
-        // An attempt that outlasted the longest backoff has already spaced the attempts out.
+        // If the attempt or link lasted longer than the longest backoff, attempts are already far
+        // enough apart, so reset the backoff.
         if (System.nanoTime() - beganAtNanos > max) {
             backoffNanos = min;
         }

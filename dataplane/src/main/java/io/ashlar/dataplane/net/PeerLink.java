@@ -8,8 +8,8 @@ import io.netty.channel.EventLoop;
  * A connection to another server that has completed the hello exchange. All methods must be called
  * on its {@link #loop()}.
  *
- * @param <S> the messages that this side sends: {@code ToPeer} if it connected, {@code FromPeer} if
- *     it accepted
+ * @param <S> the type of the messages that this side sends: {@code ToPeer} if it opened the
+ *     connection, {@code FromPeer} if it accepted it
  */
 public interface PeerLink<S> {
 
@@ -23,9 +23,9 @@ public interface PeerLink<S> {
     EventLoop loop();
 
     /**
-     * Queues a message, in order. Messages are flushed together at the end of the loop iteration. A
-     * closed link discards the message; its {@code down} has been or will be delivered. The link is
-     * closed if its send queue would exceed the limit.
+     * Queues a message for sending. Messages are sent in order, and are flushed together at the end
+     * of the loop iteration. A closed link discards the message; the handler has received or will
+     * receive {@code down}. The link is closed if its send queue would exceed the limit.
      *
      * @throws IllegalArgumentException if the message exceeds the limits of a frame ({@link
      *     WireCodec}); the link stays up

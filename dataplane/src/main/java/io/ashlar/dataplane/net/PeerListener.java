@@ -22,7 +22,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
-/** Accepts links from other servers, which send requests and receive replies. Thread-safe. */
+/**
+ * Accepts links from other servers. On these links, the other server sends requests and this server
+ * sends replies. Thread-safe.
+ */
 public final class PeerListener implements AutoCloseable {
 
     private final Endpoint endpoint;
@@ -33,8 +36,8 @@ public final class PeerListener implements AutoCloseable {
     private final Channel server;
 
     /**
-     * A dedicated loop that accepts, reads hellos and answers probes, so that I/O cannot delay
-     * them.
+     * A dedicated loop that accepts connections, reads hellos and answers liveness probes, so that
+     * volume I/O cannot delay these tasks.
      */
     private final EventLoopGroup acceptor;
 

@@ -4,12 +4,12 @@ import io.ashlar.common.config.HostPort;
 import io.ashlar.common.id.ServerId;
 
 /**
- * The destination of a connector.
+ * The server to which a {@code PeerConnector} connects.
  *
- * @param server the server that must answer; any other is refused
- * @param address its address
- * @param shard the caller's shard, from 0; the remote server uses it to choose a thread for the
- *     link
+ * @param server the name of the expected server; the link is closed if another server answers
+ * @param address the server's address
+ * @param shard the index of the connecting side's shard, from 0; the remote server uses it to
+ *     choose a thread for the link
  */
 public record PeerTarget(ServerId server, HostPort address, int shard) {
 

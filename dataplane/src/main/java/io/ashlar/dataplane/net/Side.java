@@ -9,8 +9,8 @@ import io.ashlar.dataplane.net.wire.FrameWriter;
 import io.ashlar.dataplane.net.wire.WireCodec;
 
 /**
- * The differences between the two ends of a link: the messages that each sends and receives, and
- * its hello and heartbeat frames.
+ * Describes one end of a link, the connecting or the accepting one: the messages that this end
+ * sends and receives, and the hello and heartbeat frames that it expects.
  */
 public sealed interface Side<S, R> {
 

@@ -5,11 +5,13 @@ import io.ashlar.metadata.model.Publications.Publication;
 import java.util.List;
 
 /**
- * The clients that may use a volume during one epoch (protocol.md, "Access control").
+ * Determines which clients may use a volume during one epoch (protocol.md, "Access control"). A
+ * publication is a node's numbered permission to use the volume, and a client presents its number
+ * when it attaches.
  *
- * @param changes how often the publication list had changed when the epoch began
- * @param numbers the valid publication numbers; if empty, clients that name no publication are
- *     admitted
+ * @param changes how many times the volume's list of publications had changed when the epoch began
+ * @param numbers the numbers of the valid publications; if there are none, only clients that
+ *     present no number are admitted
  */
 public record Admission(long changes, List<Long> numbers) {
 
@@ -38,15 +40,16 @@ public record Admission(long changes, List<Long> numbers) {
     }
 
     /**
-     * Whether the client is rejected for good: it is not admitted, and its publication is not newer
-     * than this list.
+     * Whether the client is rejected permanently. A client whose publication is newer than this
+     * list is not, because a later epoch may admit it.
      */
     public boolean refuses(long number) {
         return number <= changes && !admits(number);
     }
 
     /**
-     * Whether there are no publications, so that a server that does not support them may forward.
+     * Whether the volume has no publications. Only then may an older server, which cannot enforce
+     * them, forward client I/O.
      */
     public boolean open() {
         return numbers.isEmpty();

@@ -1,9 +1,9 @@
 package io.ashlar.dataplane.volume;
 
 /**
- * A run of bytes with the same block status.
+ * A run of consecutive bytes with the same block status.
  *
- * @param length in bytes, at least 1
+ * @param length the run's length in bytes, at least 1
  * @param kind the block status
  */
 public record Allocation(long length, Kind kind) {

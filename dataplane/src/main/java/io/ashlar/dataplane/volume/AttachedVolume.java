@@ -8,8 +8,9 @@ import java.util.function.LongConsumer;
 
 /**
  * A volume that a client has open on this server. All calls and replies run on {@link #loop()}.
- * Offsets and lengths are in bytes and need no alignment. The front end checks that they are within
- * the volume. A length is at least 1 and, for reads and writes, at most {@link #MAX_REQUEST_BYTES}.
+ * Offsets and lengths are in bytes and need no alignment. The caller, a front end such as the NBD
+ * server, must check that they are within the volume. A length is at least 1 and, for reads and
+ * writes, at most {@link #MAX_REQUEST_BYTES}.
  *
  * <p>A write is acknowledged once it is on every mirror of the in-sync set. Unflushed data survives
  * the crash of any process, but not a power failure of all the mirrors' machines. With {@code fua},
@@ -42,8 +43,8 @@ public interface AttachedVolume {
     void flush(Reply<Done> reply);
 
     /**
-     * Returns the block status of a range. The runs begin at its start and may end early. Adjacent
-     * runs differ in kind.
+     * Returns the block status of a range. The runs begin at the start of the range, but may not
+     * reach its end. Adjacent runs differ in kind.
      */
     void allocation(long offset, long length, Reply<List<Allocation>> reply);
 
@@ -60,22 +61,24 @@ public interface AttachedVolume {
 
     /**
      * Announces a new client, which may have abandoned requests on another server. Replies once
-     * those requests have been executed or never will be, so that they cannot overtake new ones.
+     * each of those requests has either been executed or can no longer be executed, so that none
+     * takes effect after the client's new requests.
      */
     default void arrive(Reply<Done> reply) {
         reply.done(Done.DONE);
     }
 
     /**
-     * Registers a check whether the client is still connected, which runs on the loop. If the
-     * client has disconnected, the check must detach before it returns and submit none of the
-     * client's remaining requests.
+     * Registers a callback that checks whether the client is still connected. It runs on the loop,
+     * for example when another client attaches. If the client has disconnected, the callback must
+     * detach before it returns, and must submit none of the client's remaining requests.
      */
     default void onRollCall(Runnable look) {}
 
     /**
-     * Registers a gate for resending requests after a failover. The gate must run the given step,
-     * on the loop, once it knows that the client is still waiting for the replies.
+     * Registers a callback that controls when unanswered requests are resent after a failover. The
+     * callback receives the resend as a task. It must run that task, on the loop, once it knows
+     * that the client is still waiting for the replies.
      */
     default void onResend(Consumer<Runnable> gate) {}
 
@@ -93,9 +96,9 @@ public interface AttachedVolume {
     void onLost(Runnable action);
 
     /**
-     * Signals that the client will send no more requests. It may still wait for replies, or it may
-     * have resent its requests to another server. So the attachment is lost instead of failing
-     * over.
+     * Signals that the client will send no more requests. The client may still be waiting for
+     * replies, but it may also have resent its requests to another server. From now on, if the
+     * route to the coordinator breaks, the attachment is therefore lost and does not fail over.
      */
     default void leaving() {}
 

@@ -10,8 +10,8 @@ import java.util.Optional;
  *
  * @param name the export name
  * @param sizeBytes the size
- * @param id distinguishes volumes that have the same name at different times; empty outside a
- *     cluster
+ * @param id the volume's id, which distinguishes it from earlier volumes of the same name; empty
+ *     for an export that does not belong to a cluster
  * @param earlier for a snapshot, the names of the volume's earlier snapshots, newest first
  */
 public record ExportInfo(String name, long sizeBytes, Optional<VolumeId> id, List<String> earlier) {

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /**
  * Joins the replies to the parts of a request into one reply. It waits for all parts even if one
- * fails, so that no part is still in flight and can overwrite the client's next write.
+ * fails. Otherwise a part that is still in flight could overwrite the client's next write.
  *
  * @param <T> the type of the result
  */
@@ -68,7 +68,8 @@ public final class Together<T> {
                 Together.this.failed(why, text);
             }
 
-            // A second reply would count for another part, whose result is still missing.
+            // A second reply to this part would be counted as the reply to another part, whose
+            // result is still missing.
             private void end() {
                 if (over) {
                     throw new IllegalStateException("a second reply to a part of a request");

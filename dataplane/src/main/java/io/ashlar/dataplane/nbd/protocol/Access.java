@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** What a client may do with a volume. */
+/** The level of access that a client has to a volume. */
 public enum Access {
     /** No access; the volume is not listed. */
     NONE,

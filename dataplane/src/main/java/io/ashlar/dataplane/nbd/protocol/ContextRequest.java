@@ -18,8 +18,9 @@ public record ContextRequest(String name, List<String> queries) {
     public static final String ALLOCATION = "base:allocation";
 
     /**
-     * The prefix of a snapshot's changed-block context. The name or mark of an earlier snapshot
-     * follows. Bit 0 of a run's flags is set if the run has changed since then.
+     * The prefix of the metadata context that lists a snapshot's changed blocks. It is followed by
+     * the name or the {@code SnapshotMark} of an earlier snapshot. Bit 0 of a run's flags is set if
+     * the run has changed since that earlier snapshot.
      */
     public static final String SINCE = "x-ashlar:since:";
 
@@ -56,7 +57,7 @@ public record ContextRequest(String name, List<String> queries) {
         return in.hasRemaining() ? Optional.empty() : Optional.of(queries);
     }
 
-    /** Returns the contexts that a SET selects, with {@link #ALLOCATION} first. */
+    /** Returns the contexts that SET_META_CONTEXT selects, with {@link #ALLOCATION} first. */
     List<String> selected(ExportInfo export) {
         return Stream.concat(
                         queries.stream().filter(ALLOCATION::equals),
@@ -66,7 +67,10 @@ public record ContextRequest(String name, List<String> queries) {
                 .toList();
     }
 
-    /** Returns the contexts that a LIST shows. A mark is shown only if a query names it. */
+    /**
+     * Returns the contexts that LIST_META_CONTEXT shows. A context for a snapshot mark is shown
+     * only if a query names it.
+     */
     List<String> listed(ExportInfo export) {
         return Stream.concat(
                         Stream.concat(

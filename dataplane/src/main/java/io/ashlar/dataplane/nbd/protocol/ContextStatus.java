@@ -7,8 +7,8 @@ import java.util.List;
  * The block status of a range in one metadata context.
  *
  * @param id the context's id in the session
- * @param context its name
- * @param runs consecutive runs from the start of the range, which may not reach its end
+ * @param context the context's name
+ * @param runs consecutive runs that begin at the start of the range, but may not reach its end
  */
 public record ContextStatus(int id, String context, List<Allocation> runs) {
 
@@ -18,7 +18,8 @@ public record ContextStatus(int id, String context, List<Allocation> runs) {
     private static final int ZERO = 2;
 
     /**
-     * The same flag as in {@code qemu:dirty-bitmap:}. Combined with {@link #ZERO} for zeroed runs.
+     * The flag of a changed run, which is the same bit as in {@code qemu:dirty-bitmap:}. It is
+     * combined with {@link #ZERO} for a run that now reads as zeros.
      */
     private static final int CHANGED = 1;
 

@@ -15,15 +15,19 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The server side of fixed newstyle negotiation on one connection, as a state machine without I/O.
- * It handles one option at a time: no option may be applied while a directory query is pending.
+ * The server side of NBD's fixed newstyle negotiation on one connection, as a state machine without
+ * I/O. It handles one option at a time: while a query to the volume directory is pending, the
+ * caller must not pass in another option.
  */
 public final class Handshake {
 
     private static final int FIXED_NEWSTYLE = 1;
     private static final int NO_ZEROES = 2;
 
-    /** A placeholder for skipped data. Most options only check whether data is present. */
+    /**
+     * Stands in for the data of an oversized option, which was skipped. That is enough for most
+     * options, because they only check whether any data is present.
+     */
     private static final byte[] SOME_DATA = {0};
 
     private static final String NO_DEFAULT = "there is no default export: name a volume";

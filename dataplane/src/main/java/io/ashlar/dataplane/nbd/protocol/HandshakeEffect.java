@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** An action that a handshake requests from its connection. */
+/** An action that the handshake state machine asks its connection to perform. */
 public sealed interface HandshakeEffect {
 
     /** Send these bytes. */
@@ -24,6 +24,6 @@ public sealed interface HandshakeEffect {
     /** End the handshake, and serve the attached volume as negotiated. */
     record BeginTransmission(Session session) implements HandshakeEffect {}
 
-    /** Close the connection once all is sent. */
+    /** Close the connection once all queued data is sent. */
     record Close(String reason) implements HandshakeEffect {}
 }

@@ -17,7 +17,10 @@ public sealed interface HandshakeInput {
     /** An option whose data was too long and has been skipped. */
     record OversizedOption(int code) implements HandshakeInput {}
 
-    /** The input is not NBD, or is long enough to count as a denial-of-service attack. */
+    /**
+     * The client's input is not valid NBD, or an option is so long that it is treated as a
+     * denial-of-service attack.
+     */
     record Malformed(String reason) implements HandshakeInput {}
 
     /** Answers {@link HandshakeEffect.ListExports}. */

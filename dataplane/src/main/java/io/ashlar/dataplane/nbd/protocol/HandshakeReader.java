@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * Parses the client's side of a handshake into inputs. It buffers one option of at most {@code
- * maxOptionBytes}, which is allocated when its header has arrived.
+ * Parses the bytes that a client sends during the handshake into {@code HandshakeInput} values. It
+ * buffers at most one option, of at most {@code maxOptionBytes}, and allocates that buffer only
+ * when the option's header has arrived.
  */
 public final class HandshakeReader {
 

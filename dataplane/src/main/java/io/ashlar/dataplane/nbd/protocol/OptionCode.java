@@ -1,6 +1,9 @@
 package io.ashlar.dataplane.nbd.protocol;
 
-/** Numbers of the options of the handshake (NBD_OPT_*); all others are answered ERR_UNSUP. */
+/**
+ * The numbers of the supported handshake options (NBD_OPT_*). Any other option is answered with
+ * ERR_UNSUP.
+ */
 public final class OptionCode {
 
     public static final int EXPORT_NAME = 1;

@@ -6,15 +6,15 @@ sealed interface PendingQuery {
     /** No query is pending. */
     record None() implements PendingQuery {}
 
-    /** All exports, for LIST. */
+    /** A query for all exports, caused by LIST. */
     record Exports() implements PendingQuery {}
 
-    /** An attachment, for EXPORT_NAME. */
+    /** A request to attach an export, caused by EXPORT_NAME. */
     record ExportName(String name) implements PendingQuery {}
 
-    /** One export, for INFO or GO. */
+    /** A query for one export, caused by INFO or GO. */
     record Export(int option, ExportRequest request) implements PendingQuery {}
 
-    /** One export, for LIST_META_CONTEXT or SET_META_CONTEXT. */
+    /** A query for one export, caused by LIST_META_CONTEXT or SET_META_CONTEXT. */
     record Contexts(int option, ContextRequest request) implements PendingQuery {}
 }

@@ -6,9 +6,9 @@ package io.ashlar.dataplane.nbd.protocol;
  * @param flags the command flags, 16 bits
  * @param type the command number, 16 bits
  * @param cookie the value to return with the reply
- * @param offset in bytes, unsigned
- * @param length in bytes, unsigned: the payload's length if there is one, otherwise that of the
- *     affected range
+ * @param offset the unsigned byte offset in the export
+ * @param length the unsigned length in bytes of the payload if the request has one, and otherwise
+ *     of the affected range
  */
 public record RequestHeader(int flags, int type, long cookie, long offset, long length) {
 

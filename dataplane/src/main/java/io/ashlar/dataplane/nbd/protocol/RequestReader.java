@@ -4,9 +4,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
 /**
- * Parses the client's byte stream into requests. After a header with a payload, the caller must
- * either {@link #receive} the payload, which copies it directly from the socket's buffer into an
- * array, or {@link #skip} it. The reader itself buffers only a partial header.
+ * Parses the client's byte stream into requests. After a header that announces a payload, the
+ * caller must call either {@link #receive}, which copies the payload directly from the socket's
+ * buffer into an array, or {@link #skip}, which discards it. The reader itself buffers only a
+ * partial header.
  */
 public final class RequestReader {
 

@@ -4,8 +4,9 @@ import io.ashlar.common.block.Blocks;
 import java.util.Optional;
 
 /**
- * Validates requests against the NBD specification, in this order: unknown command or flag, misuse
- * of a payload, access, bounds, size.
+ * Validates requests against the NBD specification. It checks, in this order, for an unknown
+ * command or flag, a misused payload, missing write access, a range outside the export, and an
+ * excessive size.
  */
 public final class RequestRules {
 
@@ -73,8 +74,9 @@ public final class RequestRules {
     }
 
     /**
-     * Checks FAST_ZERO. Zeroing whole blocks takes one small record, so it is faster than a write.
-     * A range without a whole block needs a read-modify-write either way.
+     * Checks whether a FAST_ZERO request is really faster than a write. Zeroing whole blocks is
+     * faster, because it takes only one small journal record. A range that contains no whole block
+     * needs a read-modify-write just as a write does, so it is refused.
      */
     private Optional<Refusal> fast(RequestHeader request) {
         if (!request.has(Command.FAST_ZERO)) {

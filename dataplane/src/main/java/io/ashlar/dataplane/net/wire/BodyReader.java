@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Reads the fields of a frame's body, and splits its payload. Reading past the end throws {@link
- * BufferUnderflowException}. Counts are checked against the remaining body before anything is
- * allocated.
+ * Reads the fields of a frame's body, and the data blocks of the payload that follows the body.
+ * Reading past the end throws {@link BufferUnderflowException}. Element counts are checked against
+ * the remaining length of the body before anything is allocated.
  */
 public final class BodyReader {
 
@@ -102,9 +102,9 @@ public final class BodyReader {
     }
 
     /**
-     * Returns the next blocks, verified against the checksums at the current position in the body.
-     * This is the only verification of a block on a link, and it covers the array that is then
-     * stored or returned.
+     * Returns the next blocks of the payload, verified against the checksums at the current
+     * position in the body. A link verifies a block only here, and it verifies the same array that
+     * is later stored or returned to a client.
      *
      * @throws StorageException {@code CORRUPT} if a checksum does not match
      */

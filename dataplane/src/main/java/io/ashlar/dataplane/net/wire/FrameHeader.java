@@ -33,7 +33,10 @@ public record FrameHeader(
     /** The bytes "ASHW", read as a little-endian integer. */
     static final int MAGIC = 0x57485341;
 
-    /** Fits the block status of a default extent at two bits a block, plus 4 KiB. */
+    /**
+     * The longest body: enough for the block status of an extent of the default size at two bits
+     * per block, plus 4 KiB.
+     */
     static final int MAX_BODY_BYTES = (1 << 20) + 4096;
 
     static final int MAX_PAYLOAD_BYTES = WireCodec.MAX_BLOCKS * Blocks.SIZE;

@@ -59,8 +59,9 @@ public final class FrameReader {
     }
 
     /**
-     * Sets the version that later frames must have. The next frame may still be a {@code REFUSAL}
-     * in the hello's version, which the other side sent before or in answer to the {@code WELCOME}.
+     * Sets the version that later frames must have. As an exception, the next frame may be a {@code
+     * REFUSAL} in the version of the hello frames, because the other side may have refused the link
+     * before or on receiving the {@code WELCOME}.
      */
     public void expect(int agreed) {
         version = agreed;

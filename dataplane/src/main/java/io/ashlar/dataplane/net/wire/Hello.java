@@ -6,12 +6,14 @@ import io.ashlar.common.id.ClusterId;
 import io.ashlar.common.id.ServerId;
 
 /**
- * The first message of each side of a link (wire.md, "Hello").
+ * The first message that each side of a link sends (wire.md, "Hello").
  *
  * @param from the sender
  * @param to the intended recipient
- * @param minVersion the lowest wire version that the sender supports
- * @param maxVersion the highest; in a {@code WELCOME}, both are the negotiated version
+ * @param minVersion the lowest wire version that the sender supports; in a {@code WELCOME}, the
+ *     negotiated version
+ * @param maxVersion the highest wire version that the sender supports; in a {@code WELCOME}, the
+ *     negotiated version
  * @param role the purpose of the link
  * @param shard the shard of the connecting side
  */

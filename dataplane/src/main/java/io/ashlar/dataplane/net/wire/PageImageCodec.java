@@ -3,7 +3,10 @@ package io.ashlar.dataplane.net.wire;
 import io.ashlar.common.block.Blocks;
 import io.ashlar.dataplane.journal.PageImage;
 
-/** Encodes page images and block status arrays. */
+/**
+ * Encodes and decodes page images, which hold the blocks that a resync copies, and arrays of block
+ * status.
+ */
 final class PageImageCodec {
 
     static final int MASK_WORDS = Blocks.PER_PAGE / Long.SIZE;
@@ -37,7 +40,8 @@ final class PageImageCodec {
     }
 
     /**
-     * Checks that entries ascend by block, and versions of one block by seq where that is known.
+     * Checks that the entries are sorted by block, and that the versions of one block are sorted by
+     * seq wherever their seq is known.
      */
     private static void checkOrder(int[] indexes, byte[] kinds, long[] seqs) {
         for (int i = 1; i < indexes.length; i++) {

@@ -13,7 +13,10 @@ import java.util.List;
 /** Encodes journal records: one in a {@code WRITE} frame, or many in a {@code TAIL} frame. */
 final class RecordCodec {
 
-    /** The record kind of a snapshot, whose id follows. Lower values are block kinds. */
+    /**
+     * The kind byte of a snapshot record, which is followed by the snapshot's id. Lower values are
+     * the block kinds of {@code PageImage}.
+     */
     private static final int SNAPSHOT = 4;
 
     /** The size of a record without its seq, checksums or snapshot id. */
@@ -55,8 +58,8 @@ final class RecordCodec {
     }
 
     /**
-     * Writes as many records as fit in one frame, in order. A tail may be a prefix of the requested
-     * range; the reader then requests the rest.
+     * Writes as many records as fit in one frame, in order. If not all fit, the receiver requests
+     * the rest with another {@code ReadTail}.
      */
     static void putTail(FrameWriter out, List<JournalRecord.Write> records) {
         int count = fitting(out, records);

@@ -6,7 +6,10 @@ import io.ashlar.dataplane.journal.Position;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes snapshot points ({@link Cut}): the snapshot id, epoch and seq of each. */
+/**
+ * Encodes and decodes snapshot points ({@link Cut}). Each consists of a snapshot id, an epoch and a
+ * sequence number.
+ */
 final class SnapshotPointCodec {
 
     private static final int BYTES = 3 * Long.BYTES;

@@ -15,16 +15,18 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Encodes and decodes messages as single frames, and defines the wire versions and frame limits.
- * Links encode directly into their send buffers; the methods that take or return byte arrays use
- * the same codecs.
+ * Encodes and decodes messages, one per frame, and defines the wire versions and frame limits.
+ * Links encode directly into their send buffers. The methods that take or return byte arrays use
+ * the same encoding.
  */
 public final class WireCodec {
 
     /** The newest wire version, which two servers of this release use. */
     public static final int VERSION = 5;
 
-    /** The oldest supported version. Its messages have the same encoding in all later versions. */
+    /**
+     * The oldest supported wire version. Its messages have the same encoding in all later versions.
+     */
     static final int OLDEST_VERSION = 1;
 
     /** The first version with {@code PING} and {@code PONG}. */
