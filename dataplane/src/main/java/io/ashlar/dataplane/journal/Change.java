@@ -22,17 +22,17 @@ public sealed interface Change {
     }
 
     /**
-     * Zeroes blocks without carrying data. Both forms read as zeros, but block status reports them
-     * differently.
+     * Zeroes blocks without carrying data. The blocks read as zeros whether or not they are
+     * trimmed, but block status reports only trimmed blocks as holes.
      *
      * @param trim true to leave a hole, false to keep the blocks allocated
      */
     record Zero(BlockRange range, boolean trim) implements Change {}
 
     /**
-     * Takes a snapshot of the extent (see {@link Cut}). Versions that later changes replace are
-     * retained for it. It changes no block; its range is a placeholder that is valid in every
-     * extent.
+     * Takes a snapshot of the extent (see {@link Cut}). When later changes overwrite blocks, the
+     * mirror retains their old versions for the snapshot. This change modifies no block, so its
+     * range is only a placeholder that is valid in every extent.
      */
     record Snapshot(SnapshotId id) implements Change {
 

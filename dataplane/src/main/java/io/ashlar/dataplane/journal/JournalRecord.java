@@ -6,32 +6,34 @@ import java.util.List;
 
 /**
  * An entry in a mirror's journal. After a crash, the journal holds a prefix of what was appended.
- * The mirror's content, {@code last} and {@code stale} are the result of replaying it (protocol.md,
- * "Durability").
+ * Replaying the journal yields the mirror's content, the position of its newest change ({@code
+ * last}), and the set of blocks that a resync has yet to copy ({@code stale}). See protocol.md,
+ * "Durability".
  */
 public sealed interface JournalRecord {
 
     /**
-     * Applies a change and sets {@code last} to its position. The blocks are no longer stale,
-     * unless the mirror has snapshots.
+     * Applies a change, and makes its position the mirror's newest position. If a resync had yet to
+     * copy the written blocks, it no longer needs to, unless the mirror has snapshots.
      *
-     * @param position the position at which the change was first written; its seq is always the
-     *     previous one plus 1
+     * @param position the position at which the change was first written; its sequence number (seq)
+     *     is always that of the previous change plus 1
      * @param change the change to apply
-     * @param floor the highest seq known to be on every required mirror; garbage collection may
-     *     drop overwritten changes up to this seq
+     * @param floor the highest seq known to be on every mirror that must acknowledge writes;
+     *     garbage collection may drop overwritten changes up to this seq
      */
     record Write(Position position, Change change, long floor) implements JournalRecord {}
 
     /**
-     * Starts a resync, and sets {@code last} to {@code start}. A stale block becomes current when
-     * it is written or copied. With snapshots only a copy counts, because a write does not bring
-     * the old versions.
+     * Starts a resync: marks a set of blocks as stale, and sets the mirror's newest position to
+     * {@code start}. A stale block becomes current when a client writes it or the resync copies it.
+     * If the extent has snapshots, only a copy makes the block current, because a client write does
+     * not carry the old versions that the snapshots need.
      *
-     * @param start the position from which the mirror follows new changes
+     * @param start the position from which the mirror receives new changes
      * @param stale the blocks that may differ from the in-sync mirrors at {@code start}
-     * @param cuts the extent's snapshot points at {@code start}; they replace the mirror's own,
-     *     which may have been deleted while it was offline
+     * @param cuts the extent's snapshot points at {@code start}; they replace the mirror's own
+     *     list, because snapshots may have been deleted while the mirror was offline
      */
     record ResyncStart(Position start, BlockSet stale, List<Cut> cuts) implements JournalRecord {
 
@@ -46,9 +48,10 @@ public sealed interface JournalRecord {
         }
 
         /**
-         * Returns the snapshot points that a mirror has after this record. A snapshot that the
-         * mirror has already passed and deleted is not restored: its old versions are gone, and the
-         * resync copies only blocks that changed later.
+         * Returns the snapshot points that a mirror has after this record. If the mirror had
+         * already applied a snapshot point and then deleted it, that point is not restored: the old
+         * block versions that it needs are gone, and the resync copies only blocks that changed
+         * later.
          *
          * @param last the mirror's position before this record
          * @param held the mirror's snapshot points before this record
@@ -70,8 +73,9 @@ public sealed interface JournalRecord {
     record CopyPage(PageImage image) implements JournalRecord {}
 
     /**
-     * Replaces a block that failed verification with a good copy. It applies only if the block
-     * still holds the change {@code seq}, and does not consume a new seq.
+     * Replaces a block that failed verification with a good copy. The repair applies only if the
+     * block was last written by the change with the sequence number {@code seq}. A repair does not
+     * consume a sequence number of its own.
      */
     record Repair(long block, long seq, Payload payload) implements JournalRecord {
 

@@ -5,16 +5,19 @@ import io.ashlar.common.block.Payload;
 import java.util.function.IntPredicate;
 
 /**
- * Selected blocks of one page (256 blocks) of a mirror. It is the unit that a resync copies.
+ * Selected blocks of one page of a mirror, where a page is 256 consecutive blocks. This is the unit
+ * that a resync copies.
  *
- * <p>The arrays are parallel, with one entry per block version, sorted by index and then by seq. A
- * block's last entry is its current version. Earlier entries are old versions that snapshots need.
+ * <p>The arrays are parallel, with one entry per block version, sorted by block index and then by
+ * sequence number (seq). A block's last entry is its current version. Earlier entries are old
+ * versions that snapshots need.
  *
  * @param page the page's index in the extent
- * @param indexes the blocks' indexes in the page, 0 to 255
- * @param seqs the seq of the change that wrote each version, or 0 if the block was never written
- * @param kinds {@link #DATA}, {@link #ZERO} or {@link #HOLE}; an old version may also be {@link
- *     #LOST} or {@link #UNSURE}
+ * @param indexes for each entry, the index of its block in the page, 0 to 255
+ * @param seqs for each entry, the seq of the change that wrote it, or 0 if the block was never
+ *     written
+ * @param kinds for each entry, {@link #DATA}, {@link #ZERO} or {@link #HOLE}; an old version may
+ *     also be {@link #LOST} or {@link #UNSURE}
  * @param data the content of the entries of kind {@code DATA}, in order
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by identity only
@@ -26,7 +29,7 @@ public record PageImage(int page, int[] indexes, long[] seqs, byte[] kinds, Payl
     /** A block that holds data. */
     public static final byte DATA = 1;
 
-    /** Allocated zeros. */
+    /** A block of zeros that block status reports as allocated. */
     public static final byte ZERO = 2;
 
     /**
@@ -38,7 +41,8 @@ public record PageImage(int page, int[] indexes, long[] seqs, byte[] kinds, Payl
     public static final byte LOST = 4;
 
     /**
-     * A lost version whose seq is only an upper bound. A block has at most one, as its first entry.
+     * A lost version whose exact seq is unknown: the entry holds only an upper bound. A block has
+     * at most one such version, as its first entry.
      */
     public static final byte UNSURE = 5;
 

@@ -1,9 +1,9 @@
 /**
- * The values that make up a mirror's history: changes in (epoch, seq) order, snapshot points,
- * resync starts, page copies and repairs.
+ * The value types that make up a mirror's history: changes, ordered by epoch and sequence number
+ * (seq), snapshot points, resync starts, page copies and repairs.
  *
- * <p>They perform no I/O, and are shared by the wire format, the device store and the replication
- * state machines.
+ * <p>These types perform no I/O. The wire format, the device store and the replication state
+ * machines all use them.
  */
 @NullMarked
 package io.ashlar.dataplane.journal;

@@ -6,15 +6,17 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 
 /**
- * The buffer pool for socket I/O. With a heap as small as a server's, Netty's default allocator
- * pools nothing above 16 KiB, so each larger buffer would be allocated, zeroed and freed.
+ * Configures the buffer pool and the read sizes for socket I/O. Netty's default allocator is not
+ * used, because with a heap as small as a storage server's it pools no buffer above 16 KiB. Each
+ * larger buffer would be allocated, zeroed and freed again.
  */
 public final class Buffers {
 
     private static final int PAGE_BYTES = 8 << 10;
 
     /**
-     * Chunks of 4 MiB. One holds a busy loop's buffers, and further chunks are freed when empty.
+     * Selects chunks of 4 MiB. One chunk holds the buffers of a busy event loop, and further chunks
+     * are freed when they are empty.
      */
     private static final int CHUNK_ORDER = 9;
 
@@ -33,7 +35,10 @@ public final class Buffers {
                     CACHED_NORMAL,
                     /* useCacheForAllThreads= */ false);
 
-    /** The largest read from a link. Four times Netty's default, which saves 10% CPU. */
+    /**
+     * The largest read from a connection to another server. It is four times Netty's default, which
+     * saves 10% of CPU time.
+     */
     private static final int LINK_READ_BYTES = 256 << 10;
 
     /**
@@ -42,7 +47,10 @@ public final class Buffers {
      */
     private static final int CLIENT_READ_BYTES = 64 << 10;
 
-    /** Fits a block and its header in one read, however short the previous messages were. */
+    /**
+     * The smallest read buffer. It holds a block and its header, even if the previous messages were
+     * short.
+     */
     private static final int MIN_READ_BYTES = 8 << 10;
 
     /** The most bytes read from one channel before the loop serves the others. */

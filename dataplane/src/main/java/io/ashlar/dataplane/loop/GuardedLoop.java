@@ -15,20 +15,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop that lends its thread, between two iterations, to a call that rarely blocks. For a
- * small write, two thread handoffs cost more than the write itself. If the call does block, a guard
- * thread runs the loop until the call returns (threads.md).
+ * An event loop that can run a potentially blocking call, such as a small disk write, on its own
+ * thread between two iterations. This is called lending the thread. It saves two thread handoffs,
+ * which cost more than a small write itself. The call rarely blocks. If it does, a standby thread,
+ * the guard, runs the event loop until the call returns (threads.md).
  *
- * <p>At most one thread is {@link #inEventLoop} at a time, and it sees all writes of the previous
- * one. The lent thread is not in the event loop: the call must submit tasks like any other thread.
+ * <p>At most one thread is {@link #inEventLoop} at a time, and it sees all memory writes of the
+ * thread that ran the loop before it. While a thread runs the call, it does not count as being in
+ * the event loop, so the call must submit tasks to the loop like any other thread.
  */
 public final class GuardedLoop extends SingleThreadIoEventLoop {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLoop.class);
 
-    /** The interval between the guard's checks. */
+    /** The interval at which the guard thread checks for a blocked call. */
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(17);
 
-    /** A call that takes this long counts as blocked. It stalls the loop until the next check. */
+    /**
+     * A call that has run for this long counts as blocked. The loop stalls until the guard thread's
+     * next check notices the call.
+     */
     private static final long BLOCKED_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
     /**
@@ -107,7 +112,10 @@ public final class GuardedLoop extends SingleThreadIoEventLoop {
         return super.runIo();
     }
 
-    /** Netty blocks on its sockets only while this is false. */
+    /**
+     * Reports a waiting call or handback as a task, because Netty blocks on its sockets only while
+     * this method returns false.
+     */
     @Override
     protected boolean hasTasks() {
         return super.hasTasks() || borrower != null || wantedBack;

@@ -14,9 +14,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Detects with poll(2) that the remote end has closed a socket, even if unread data precedes the
- * close. An event loop sees a close only after it has read all that data, and sees a reset after a
- * close only when it writes. Linux only.
+ * Uses poll(2) to detect that the remote end has closed a socket, even if unread data precedes the
+ * close. An event loop alone would notice too late: it sees the close only after it has read all
+ * that data, and it sees a reset that follows the close only when it writes. Linux only.
  */
 public final class Hangup {
 
@@ -58,7 +58,10 @@ public final class Hangup {
         return hasEvents(channel, BROKEN);
     }
 
-    /** Returns the unread bytes in the kernel. A close cannot arrive while that buffer is full. */
+    /**
+     * Returns the number of unread bytes in the socket's receive buffer. While that buffer is full,
+     * a close by the remote end cannot arrive.
+     */
     public static int unread(UnixChannel channel) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment bytes = arena.allocate(JAVA_INT);

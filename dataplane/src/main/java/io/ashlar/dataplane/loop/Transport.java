@@ -26,8 +26,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The Netty transport of event loops and sockets. Epoll is preferred: waking an NIO loop from
- * another thread, as disk completions do, takes six more system calls.
+ * The Netty transport that event loops and sockets use. Epoll is preferred, because every disk
+ * completion wakes a loop from another thread, and that takes six more system calls with NIO.
  */
 public enum Transport {
     EPOLL(
@@ -62,8 +62,8 @@ public enum Transport {
     }
 
     /**
-     * Creates loops that can lend their threads ({@link GuardedLoop}). The caller must shut them
-     * down.
+     * Creates event loops that can run short disk calls on their own threads ({@link GuardedLoop}).
+     * The caller must shut the loops down.
      */
     public EventLoopGroup loops(int count) {
         return new MultiThreadIoEventLoopGroup(
@@ -75,7 +75,10 @@ public enum Transport {
         };
     }
 
-    /** Creates loops that never lend their threads. The caller must shut them down. */
+    /**
+     * Creates event loops that never run disk calls on their own threads. The caller must shut the
+     * loops down.
+     */
     public EventLoopGroup plainLoops(int count) {
         return new MultiThreadIoEventLoopGroup(
                 count, new DefaultThreadFactory("loop"), handlers()) {

@@ -9,20 +9,26 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects that an event loop stalled ("slept"), because the process was frozen or the machine
- * overloaded. Data in the sockets may then be old, and its senders gone. All methods must be called
- * on the loop; the constructor need not be.
+ * Detects that an event loop has stalled ("slept"), because the process was frozen or the machine
+ * was overloaded. After a stall, the data waiting in the sockets may be old, and its senders may
+ * have given up. All methods must be called on the loop; the constructor may be called on any
+ * thread.
  *
- * <p>In whatever order the loop resumes its work, code that reads a socket before the listeners
- * have run finds {@link #slept} true.
+ * <p>After a stall, the loop may read its sockets before it runs the listeners of this class. Code
+ * that runs in that interval still notices the stall, because {@link #slept} returns true until the
+ * listeners run.
  */
 public final class Wakefulness {
 
-    /** Half the stall threshold, so a delay of 125 ms may already count as a stall. */
+    /**
+     * The timer interval. It is half the stall threshold, so a delay of 125 ms may already count as
+     * a stall.
+     */
     private static final long TICK_NANOS = Duration.ofMillis(125).toNanos();
 
     /**
-     * Longer than usual scheduling delays on a busy machine, and shorter than any client's timeout.
+     * The stall threshold. It is longer than the usual scheduling delays on a busy machine, and
+     * shorter than any client's timeout.
      */
     private static final long STALL_NANOS = Duration.ofMillis(250).toNanos();
 

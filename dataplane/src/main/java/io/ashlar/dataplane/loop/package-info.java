@@ -1,9 +1,9 @@
 /**
- * Event loops and their support: the Netty transport, buffer pools, thread lending, and detection
- * of stalls and closed sockets.
+ * Event loops and their support: the Netty transport, buffer pools, a loop that can run short disk
+ * calls on its own thread, and the detection of stalled loops and closed sockets.
  *
- * <p>The transport is chosen once for the whole daemon, because a socket must use the same one as
- * its loop.
+ * <p>The transport is chosen once for the whole daemon, because a socket must use the same
+ * transport as its loop.
  */
 @NullMarked
 package io.ashlar.dataplane.loop;

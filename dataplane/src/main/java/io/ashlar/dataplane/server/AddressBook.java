@@ -19,9 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the addresses of the other servers, as last read from the metadata group, and the
- * connectors that dial them. When a server's address changes, its connectors dial the new one.
- * Thread-safe.
+ * Holds the addresses of the other servers, as last read from the metadata group, and opens
+ * connections to them. When a server's address changes, the connections to that server are reopened
+ * at the new address. Thread-safe.
  */
 final class AddressBook implements PeerDialer {
 

@@ -10,11 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Limits how many clients attach concurrently, in FIFO order. Thousands of simultaneous takeovers
+ * Limits how many clients attach volumes at the same time, and queues the others in FIFO order. An
+ * attachment may have to take over its volume. Without a limit, thousands of simultaneous takeovers
  * would all time out, and would drop healthy mirrors from their in-sync sets.
  *
- * <p>An attachment holds its permits for at most one time slice (a turn), and then continues
- * without them. Volumes that cannot be served therefore do not block others. Thread-safe.
+ * <p>The limit is a number of permits, as in a semaphore. An attachment holds its permits for at
+ * most one time slice (a turn). If it takes longer, it continues but releases the permits, so that
+ * a volume that cannot be served does not block other volumes. Thread-safe.
  */
 final class AttachQueue {
     /**
@@ -24,8 +26,8 @@ final class AttachQueue {
     private static final int MAX_TURNS_WAITED = 30;
 
     /**
-     * A client also proceeds if no attachment has succeeded for this many turns: those ahead of it
-     * are stuck and cause no load.
+     * A waiting client also proceeds if no attachment has succeeded for this many turns, because
+     * the attachments ahead of it are then stuck and cause no load.
      */
     private static final int MAX_TURNS_STUCK = 5;
 
@@ -46,7 +48,7 @@ final class AttachQueue {
     /**
      * Runs {@code attach} when permits are free, and passes its result to {@code reply}.
      *
-     * @param weight the number of permits that it takes
+     * @param weight the number of permits that the attachment takes
      */
     <T> void add(int weight, Reply<T> reply, Consumer<Reply<T>> attach) {
         synchronized (this) {

@@ -4,7 +4,10 @@ import java.util.Deque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes components in reverse order of creation, and continues if one fails. */
+/**
+ * Closes a server's components in reverse order of creation. If closing one component fails, it
+ * logs the error and closes the rest.
+ */
 final class Closing {
 
     private static final Logger LOG = LoggerFactory.getLogger(Closing.class);

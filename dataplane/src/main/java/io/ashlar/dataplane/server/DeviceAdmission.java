@@ -10,9 +10,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Decides when a server's open devices may serve I/O. An up-to-date device serves from the start. A
- * rolled-back device serves once the metadata group has recorded the rollback, and a device that
- * opens late serves once it is registered.
+ * Decides when each of a server's open devices may start to serve I/O.
+ *
+ * <ul>
+ *   <li>An up-to-date device serves as soon as the server starts.
+ *   <li>A device that was restored from an older image (rolled back) serves once the metadata group
+ *       has recorded the rollback.
+ *   <li>A device that opens after start-up serves once it is registered with the metadata group.
+ * </ul>
  */
 final class DeviceAdmission {
 
@@ -55,9 +60,9 @@ final class DeviceAdmission {
     }
 
     /**
-     * Admits as many of the other devices as is possible now.
+     * Admits the devices that could not serve at start-up, as far as that is possible now.
      *
-     * @param serving called for each device that starts to serve, now or later
+     * @param serving the callback for each device that starts to serve, now or later
      * @return the object to poll to admit the remaining devices
      */
     LateDevices admitOthers(

@@ -26,9 +26,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects rolled-back devices (protocol.md, H34). Compares the generation of each opened device
- * with the one in the mapping tables, and then advances it. A rolled-back device must not be used
- * until {@link #quarantine} has returned. Thread-safe.
+ * Detects devices that were restored from an older image, or "rolled back" (protocol.md, H34). Each
+ * device stores a generation that advances whenever the device is opened. This class compares that
+ * generation with the one in the mapping tables, and then advances it. A rolled-back device must
+ * not be used until {@link #quarantine} has returned. Thread-safe.
  */
 final class DeviceGenerations {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceGenerations.class);

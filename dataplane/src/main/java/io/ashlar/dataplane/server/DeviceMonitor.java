@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls a device's usage without blocking, because its disk may hang. Logs once when the device
- * becomes full, and once when it has free space again.
+ * Polls a device's usage for the metrics and heartbeats. It never waits for the answer, because the
+ * disk may hang. It logs once when the device becomes full, and once when the device has free space
+ * again.
  */
 final class DeviceMonitor {
 
@@ -26,7 +27,10 @@ final class DeviceMonitor {
     /** Hysteresis: a full device counts as full until another 1/64 of its capacity is free. */
     private static final int FREE_AGAIN_DIVISOR = 64;
 
-    /** A shorter delay is normal for a busy device, and is not reported. */
+    /**
+     * A device that takes longer than this to answer is reported as unresponsive. Shorter delays
+     * are normal for a busy device.
+     */
     private static final long UNRESPONSIVE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final LogStore store;

@@ -14,8 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /**
- * Notifies a running server that a second process with its name was refused, so that the conflict
- * appears in its log as well.
+ * Notifies a running server that a second process tried to register under the same server name and
+ * was refused. The refused process sends this warning, so that the conflict appears in the logs of
+ * both processes.
  */
 final class DuplicateWarning implements LinkHandler<ToPeer, FromPeer> {
     private static final long TIMEOUT_SECONDS = 2;
@@ -25,9 +26,10 @@ final class DuplicateWarning implements LinkHandler<ToPeer, FromPeer> {
     private DuplicateWarning() {}
 
     /**
-     * Connects to the registered process under its own name, which {@link IncomingLinks} logs.
+     * Connects to the process that is registered under this server's name. {@link IncomingLinks} in
+     * that process logs the connection as a duplicate.
      *
-     * @param connect opens a link, and returns an action that closes it
+     * @param connect a function that opens a link, and returns an action that closes it
      */
     static void send(
             MetadataClient client,

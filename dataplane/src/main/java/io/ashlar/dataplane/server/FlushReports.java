@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports to the metadata group how far the extents that this server coordinates are flushed. No
- * client waits for a report (protocol.md, P9). Only the newest position of each extent is kept, and
- * one request is in flight at a time. Thread-safe; {@link #send} runs on one thread.
+ * Reports the flushed position of each extent that this server coordinates to the metadata group,
+ * which uses it to detect rolled-back mirrors. Reports are sent in the background, so no client
+ * waits for one (protocol.md, P9). Only the newest position of each extent is kept, and one request
+ * is in flight at a time. Thread-safe; {@link #send} runs on one thread.
  */
 final class FlushReports {
     /**
@@ -34,7 +35,10 @@ final class FlushReports {
     private final MetadataClient client;
     private final LongSupplier clock;
 
-    /** Oldest first, so that no extent starves. Guarded by this. */
+    /**
+     * The positions still to report, oldest first, so that every extent gets its turn. Guarded by
+     * this.
+     */
     private final SequencedMap<ExtentId, ExtentFlush> pending = new LinkedHashMap<>();
 
     private volatile Runnable wake = () -> {};
@@ -43,7 +47,7 @@ final class FlushReports {
     /**
      * Creates an empty queue.
      *
-     * @param clock monotonic, in nanoseconds
+     * @param clock a monotonic clock, in nanoseconds
      */
     FlushReports(MetadataClient client, LongSupplier clock) {
         this.client = client;
@@ -85,7 +89,10 @@ final class FlushReports {
         batch.forEach(this::recorded);
     }
 
-    /** An extent that was flushed again meanwhile goes to the end of the queue. */
+    /**
+     * Removes a reported position from the queue. If the extent was flushed again in the meantime,
+     * its newer position moves to the end of the queue.
+     */
     private synchronized void recorded(ExtentFlush sent) {
         ExtentFlush newest = pending.remove(sent.extent());
         if (newest != null && !newest.equals(sent)) {

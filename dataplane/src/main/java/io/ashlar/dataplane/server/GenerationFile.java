@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file {@code generation} in a device's directory: one line of text (device-format.md). */
+/**
+ * Reads and writes the file {@code generation} in a device's directory. The file holds the device's
+ * {@code StoredGeneration} as one line of text (device-format.md).
+ */
 final class GenerationFile {
     private static final String NAME = "generation";
     private static final Pattern LINE =
@@ -34,8 +37,9 @@ final class GenerationFile {
     }
 
     /**
-     * Reads the generation, or returns empty if the file is damaged. A missing file may indicate a
-     * rollback; a damaged one does not.
+     * Reads the generation. Returns empty if the file is damaged, because damage says nothing about
+     * a rollback. Returns {@code NONE} if the file is missing, because the device may have been
+     * restored from an image that predates the file.
      */
     Optional<StoredGeneration> read() {
         try {

@@ -33,7 +33,8 @@ final class IncomingLinks implements LinkHandler<FromPeer, ToPeer> {
 
     @Override
     public void up(PeerLink<FromPeer> link) {
-        // A server never dials itself: this is how a refused duplicate announces itself.
+        // A server never connects to itself. A connection under this server's own name comes from a
+        // duplicate process that the metadata group has refused.
         if (link.peer().server().equals(self.server()) && link.peer().nonce() != self.nonce()) {
             LOG.error(
                     "a second process claims to be server '{}', and the metadata group has refused it: was this machine cloned? Give the clone another name and empty directories",

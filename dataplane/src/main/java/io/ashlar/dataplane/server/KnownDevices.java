@@ -20,12 +20,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers which device was in each directory, and under which mount point, in the file {@code
- * devices.properties} of the server's directory. This distinguishes an unmounted disk from an
- * emptied one. Formatting the directory of an unmounted disk would fill the underlying file system,
- * and the data would be hidden once the disk is mounted.
+ * devices.properties} of the server's directory. With this record, the server can tell whether a
+ * directory is empty because its disk is not mounted, or because the disk was wiped. It must not
+ * format the directory of an unmounted disk: the new device would fill the underlying file system,
+ * and its data would be hidden once the disk is mounted.
  *
- * <p>In a container the directory is a mount point either way. The file therefore also records
- * which devices were on a different file system than the server's own directory.
+ * <p>In a container, the directory is a mount point whether or not its disk is mounted on the host.
+ * The file therefore also records which devices were on a different file system than the server's
+ * own directory.
  */
 final class KnownDevices {
 
@@ -57,8 +59,9 @@ final class KnownDevices {
     }
 
     /**
-     * Returns why a directory must not be used now, if its device is missing and the directory is
-     * now on another file system. Changes nothing.
+     * Checks whether a directory's disk appears to be unmounted: its device is missing, and the
+     * directory is now on another file system. Returns the message for the operator in that case,
+     * and empty otherwise. Changes nothing.
      */
     Optional<String> missing(Path directory) throws IOException {
         Optional<Known> was = of(directory);
@@ -133,7 +136,7 @@ final class KnownDevices {
         return at;
     }
 
-    /** Treats the root as its own parent. */
+    /** Returns the parent directory, treating the root as its own parent. */
     private static Path parent(Path path) {
         Path parent = path.getParent();
         return parent == null ? path : parent;

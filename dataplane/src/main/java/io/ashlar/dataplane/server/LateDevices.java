@@ -11,10 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits devices that a server cannot use at start-up: those whose disks are mounted late, and
- * those that were rolled back. A device is registered before it is used. Otherwise this server
- * would drop the mirrors on a disk that belongs to another server, because the mapping tables do
- * not place them here. Runs on one thread at a time.
+ * Brings devices into service that a server cannot use at start-up: those whose disks are mounted
+ * late, and those that were restored from an older image.
+ *
+ * <p>Each device is registered with the metadata group before it is used, so that a disk that
+ * belongs to another server is refused. If this server used such a disk, it would delete the
+ * mirrors on it, because the mapping tables do not place them on this server. Runs on one thread at
+ * a time.
  */
 final class LateDevices {
 
@@ -33,10 +36,11 @@ final class LateDevices {
     /**
      * Creates an instance with no pending devices.
      *
-     * @param offer registers the given devices, and all others of the server as failed; throws if
-     *     refused
-     * @param take starts using a registered device; throws if it cannot be used
-     * @param dropped called for a device that was closed again
+     * @param offer the callback that registers the given devices and marks the server's other
+     *     devices as failed; it throws if the metadata group refuses
+     * @param take the callback that starts using a registered device; it throws if the device
+     *     cannot be used
+     * @param dropped the callback for a device that was refused and closed again
      */
     LateDevices(
             OpenDevices devices,

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Sends the same query to all event loops, with a timeout. A hung loop neither blocks the caller
- * nor accumulates queries. Used by one thread.
+ * Sends the same query to all event loops, and waits for their answers with a timeout. No new query
+ * is sent while one is unanswered, so queries do not pile up on a hung loop. Used by one thread.
  */
 final class LoopPoller<T> {
     private final Supplier<List<CompletableFuture<T>>> ask;
@@ -24,8 +24,8 @@ final class LoopPoller<T> {
     }
 
     /**
-     * Returns the answers of all loops, or empty on a timeout. The next call then waits for the
-     * same answers.
+     * Returns the answers of all loops, or empty on a timeout. After a timeout, the next call sends
+     * no new query, and waits for the outstanding answers instead.
      */
     Optional<List<T>> read() {
         List<CompletableFuture<T>> asked = pending.isEmpty() ? ask.get() : pending;

@@ -35,7 +35,10 @@ final class Maintenance {
     /** The interval of the full mirror listing, which runs even if nothing was deleted. */
     private static final Duration LIST_PLACED = Duration.ofMinutes(1);
 
-    /** Added to that interval for each listed mirror, to bound the load on the metadata leader. */
+    /**
+     * The time added to the interval of the full listing for each listed mirror, to bound the load
+     * on the metadata leader.
+     */
     private static final Duration PER_MIRROR = Duration.ofMillis(20);
 
     private final Notices notices;
@@ -141,8 +144,9 @@ final class Maintenance {
 
     /**
      * Frees deleted snapshots, and mirrors that the mapping tables no longer place here because
-     * their volume was deleted or they were rebuilt elsewhere. Ids newer than the tables are kept,
-     * because the tables may have been restored from an old copy.
+     * their volume was deleted or they were rebuilt elsewhere. Mirrors and snapshots with ids that
+     * the tables have not assigned yet are kept, because the tables may have been restored from an
+     * old copy.
      */
     void dropUnplaced() {
         // The full listing also finds snapshots that were taken or copied during their deletion.

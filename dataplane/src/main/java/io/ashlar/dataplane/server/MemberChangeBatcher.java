@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches in-sync set changes: all that arrive while one command is in flight are sent as the next,
- * up to 1000. Losing a server with ten thousand mirrors thus costs about ten Raft log entries.
- * Thread-safe; sends on its own virtual thread.
+ * Sends changes of in-sync sets to the metadata group in batches. All changes that arrive while one
+ * command is in flight are sent together in the next command, up to 1000 at a time. Losing a server
+ * with ten thousand mirrors thus costs about ten Raft log entries. Thread-safe; it sends on its own
+ * virtual thread.
  */
 final class MemberChangeBatcher implements AutoCloseable {
 
@@ -32,7 +33,7 @@ final class MemberChangeBatcher implements AutoCloseable {
 
     private final BlockingQueue<Proposal> queue = new LinkedBlockingQueue<>();
 
-    /** Queued or in flight. */
+    /** The changes that are queued or in flight. */
     private final Set<Command.MemberChange> unanswered = ConcurrentHashMap.newKeySet();
 
     private final Function<Command, Answer> submit;
@@ -45,8 +46,8 @@ final class MemberChangeBatcher implements AutoCloseable {
     }
 
     /**
-     * Queues a change. Ignores a duplicate of an unanswered one, which can only come from the same
-     * coordinator.
+     * Queues a change, unless an equal change is still unanswered. Such a duplicate can only come
+     * from the same coordinator, which will get the answer to the original.
      */
     void add(
             Command.MemberChange change,
@@ -71,7 +72,10 @@ final class MemberChangeBatcher implements AutoCloseable {
         }
     }
 
-    /** Survives any failure, because without this thread no in-sync set could change. */
+    /**
+     * Sends a batch, and queues it again after any failure. The sender thread must not die, because
+     * no in-sync set could change without it.
+     */
     private void deliverAll(List<Proposal> batch) {
         try {
             deliver(batch);

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the shards' requests to the metadata group on virtual threads, and retries them with
- * backoff. Equal commands share one request in flight, and so do reads of the same volume.
+ * backoff. Concurrent equal commands are merged into one request, and so are concurrent reads of
+ * the same volume.
  */
 final class MetadataControl implements ControlPlane, AutoCloseable {
 

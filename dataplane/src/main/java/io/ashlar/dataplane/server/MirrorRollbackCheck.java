@@ -18,12 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares this server's mirrors with the flushed positions in the mapping tables, so that a
- * rolled-back mirror of an idle volume is found and resynced before it is needed (protocol.md,
- * H33).
+ * Compares this server's mirrors with the flushed positions in the mapping tables, to find mirrors
+ * that were restored to an older state. Such a mirror is thus resynced before it is needed, even if
+ * its volume is idle (protocol.md, H33).
  *
- * <p>Runs on one thread, after start-up and whenever any server's session begins or ends. That
- * includes this server's session, when its machine is restored from a snapshot with memory.
+ * <p>The check runs on one thread, after start-up and whenever any server's session with the
+ * metadata group begins or ends. It therefore also runs when this server's virtual machine is
+ * restored from a snapshot that includes memory: the process does not restart, but its session
+ * changes.
  */
 final class MirrorRollbackCheck {
     static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -56,7 +58,10 @@ final class MirrorRollbackCheck {
         this.servers = notices.topic(Notice::servers);
     }
 
-    /** Returns whether a check is pending. None is until a heartbeat has brought a notice. */
+    /**
+     * Returns whether a check is pending. No check is pending until a heartbeat reply has carried
+     * the metadata group's change counters.
+     */
     boolean due() {
         return servers.known() && (servers.changed() || !unchecked().isEmpty());
     }
@@ -96,8 +101,9 @@ final class MirrorRollbackCheck {
     }
 
     /**
-     * Selects the mirrors that are behind their recorded position. There are no false positives:
-     * the list was read first, and a healthy in-sync mirror never moves backwards.
+     * Selects the mirrors that are behind the flushed position in the mapping tables. There are no
+     * false positives, because the tables were read before the mirrors, and the position of a
+     * healthy in-sync mirror never decreases.
      */
     private List<InSyncMirror> rolledBack(List<InSyncMirror> members) {
         List<InSyncMirror> found = new ArrayList<>();

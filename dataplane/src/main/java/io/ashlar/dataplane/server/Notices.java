@@ -9,9 +9,10 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Avoids metadata queries whose answers have not changed. Each heartbeat reply carries a {@link
- * Notice} with change counters, and a query is repeated only when its counter has moved. Without a
- * notice, as with a group that runs an earlier version, every query is sent. Thread-safe.
+ * Lets periodic tasks skip metadata queries whose answers have not changed. Each heartbeat reply
+ * carries a {@link Notice} with change counters, and a query is repeated only when its counter has
+ * changed. If the replies carry no notice, because the metadata group runs an earlier version,
+ * every query is sent. Thread-safe.
  */
 final class Notices {
     private volatile Optional<Notice> last = Optional.empty();
@@ -58,7 +59,7 @@ final class Notices {
         /**
          * Runs the query unless its last answer is still current.
          *
-         * @param query returns whether it was answered
+         * @param query the query, which returns true if it was answered
          */
         void ifChanged(BooleanSupplier query) {
             Optional<Long> now =

@@ -40,7 +40,10 @@ final class OpenDevices implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenDevices.class);
 
-    /** Generous, because replaying a log after a power failure takes seconds. */
+    /**
+     * How long start-up waits for a device to open. It is generous, because replaying a log after a
+     * power failure takes seconds.
+     */
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterId cluster;
@@ -55,9 +58,10 @@ final class OpenDevices implements AutoCloseable {
     private final Map<DeviceId, Missing> sources = new HashMap<>();
 
     /**
-     * Opens every device, and formats those whose directories are empty. A device whose disk fails
-     * or that is corrupt is skipped if there are others; the metadata group then shows it as
-     * failed, and its mirrors are rebuilt elsewhere. A missing device is skipped until it appears.
+     * Opens every device, and formats those whose directories are empty. A device that is corrupt
+     * or has a disk error is skipped, unless it is the server's only device. The metadata group
+     * then shows it as failed, and its mirrors are rebuilt elsewhere. A missing device is skipped
+     * until it appears.
      *
      * @throws StorageException as described for {@link LogStore#open}
      */
@@ -69,7 +73,10 @@ final class OpenDevices implements AutoCloseable {
         this(devices, cluster, options, known, OPEN_TIMEOUT);
     }
 
-    /** Takes the time after which start-up continues without a device that has not opened. */
+    /**
+     * Like the other constructor, but takes the time after which start-up continues without a
+     * device that has not opened.
+     */
     OpenDevices(
             List<ServerConfig.OneDevice> devices,
             ClusterId cluster,
@@ -219,7 +226,7 @@ final class OpenDevices implements AutoCloseable {
      * Opens and returns the missing devices whose disks have been mounted, or that an operator has
      * replaced. A device that fails to open is retried with backoff.
      *
-     * @param now in nanoseconds of any monotonic clock
+     * @param now the current time, in nanoseconds of any monotonic clock
      */
     synchronized List<LogStore> openLate(long now) {
         List<LogStore> found = new ArrayList<>();

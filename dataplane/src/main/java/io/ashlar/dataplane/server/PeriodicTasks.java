@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a server's periodic tasks, and retries those that fail. Each task has its own platform
- * thread: on a virtual thread, the heartbeat could queue behind the metadata queries of a thousand
- * clients.
+ * thread. Virtual threads are not used, because the heartbeat task could then be queued behind the
+ * metadata queries of a thousand clients.
  */
 final class PeriodicTasks implements AutoCloseable {
 
@@ -46,9 +46,9 @@ final class PeriodicTasks implements AutoCloseable {
     }
 
     /**
-     * Like {@link #every}, but runs only once a minute while {@code needed} is false. The task's
-     * thread evaluates {@code needed} after each run, so any other code that creates work must call
-     * the returned trigger.
+     * Like {@link #every}, but runs the task only once a minute while {@code needed} is false. That
+     * condition is evaluated only after each run. Code on another thread that creates work for the
+     * task must therefore call the returned trigger, or the work may wait for a minute.
      */
     Runnable whileNeeded(Duration period, BooleanSupplier needed, String name, Runnable task) {
         return start(
@@ -58,8 +58,9 @@ final class PeriodicTasks implements AutoCloseable {
     /**
      * Runs {@code task} now, and then repeatedly with a computed delay until closed.
      *
-     * @param retry the longest delay after a failure; it does not grow
-     * @param nextDelay computes the delay after a success; its argument is the task's trigger
+     * @param retry the longest delay after a failure; it does not grow with repeated failures
+     * @param nextDelay the function that computes the delay after a success; its argument is the
+     *     task's trigger
      * @return a trigger that runs the task immediately
      */
     Runnable withDelay(
@@ -67,7 +68,10 @@ final class PeriodicTasks implements AutoCloseable {
         return start(new Backoff(retry, retry), nextDelay, name, task);
     }
 
-    /** A task that keeps failing runs up to four times less often. */
+    /**
+     * Returns the backoff for a task that keeps failing. The delay grows to at most four times the
+     * period.
+     */
     private static Backoff backoff(Duration period) {
         return new Backoff(period, Durations.times(period, 4, 1));
     }

@@ -20,11 +20,11 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Checks which other servers this one can reach, by periodically connecting to each, completing the
- * hello exchange and disconnecting. A server can send heartbeats to the metadata group although no
- * other server reaches it: it may advertise a wrong address, be behind a firewall, or have a
- * certificate for another name.
+ * hello exchange and disconnecting. Heartbeats do not show this: a server can reach the metadata
+ * group although no other server can reach it, because it advertises a wrong address, is behind a
+ * firewall, or has a certificate for another name.
  *
- * <p>Thread-safe. Time is passed in as nanoseconds of any monotonic clock.
+ * <p>Thread-safe. Callers pass in the time, in nanoseconds of any monotonic clock.
  */
 final class ReachabilityCheck implements AutoCloseable {
 
@@ -32,8 +32,8 @@ final class ReachabilityCheck implements AutoCloseable {
     interface Dialler {
 
         /**
-         * Starts connecting, and returns an action that stops. {@code handler} may be called on any
-         * thread.
+         * Starts connecting, and returns an action that stops the attempts and closes the link.
+         * {@code handler} may be called on any thread.
          */
         Runnable dial(ServerRow server, LinkHandler<ToPeer, FromPeer> handler);
     }
@@ -43,7 +43,10 @@ final class ReachabilityCheck implements AutoCloseable {
 
     private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Shorter failures are not reported: they may be a restart or an overloaded machine. */
+    /**
+     * How long a server must be unreachable before it is reported. A shorter failure may be only a
+     * restart or an overloaded machine.
+     */
     static final long REPORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MAX_PER_POLL = 8;

@@ -8,9 +8,9 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Closes the client connections of a volume when the metadata group requests it. Each request is
- * handled once, although every heartbeat reply repeats it, also after a leader change. Used by one
- * thread.
+ * Closes the client connections of a volume when the metadata group requests it, so that the
+ * clients reconnect. The group repeats a request in every heartbeat reply until it is acknowledged,
+ * even across a leader change, but this class acts on each request only once. Used by one thread.
  */
 final class Reconnections {
 

@@ -18,12 +18,18 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server's session with the metadata group: registered once, then kept alive by heartbeats. */
+/**
+ * Maintains the server's session with the metadata group: registers the server, and then keeps the
+ * session alive with heartbeats.
+ */
 final class Registration {
 
     private static final Logger LOG = LoggerFactory.getLogger(Registration.class);
 
-    /** Several session timeouts. */
+    /**
+     * How long registration is retried. It spans several session timeouts, so that the session of a
+     * previous process can expire.
+     */
     private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -38,9 +44,10 @@ final class Registration {
      * Registers the server.
      *
      * @param cluster the cluster that this server belongs to
-     * @param copyShare receives this server's resync bandwidth, in bytes a second, at every
-     *     heartbeat
-     * @throws StorageException the metadata group's refusal, or {@code UNAVAILABLE}
+     * @param copyShare the callback that receives this server's share of the resync bandwidth, in
+     *     bytes per second, at every heartbeat
+     * @throws StorageException with the metadata group's error if it refuses, or {@code
+     *     UNAVAILABLE} if it does not answer
      */
     Registration(
             MetadataClient client,
@@ -55,8 +62,8 @@ final class Registration {
     }
 
     /**
-     * Retries, because the name or address may belong to a process whose session has not expired
-     * yet.
+     * Registers, and retries until the timeout, because the server's name or address may still
+     * belong to a process whose session has not expired yet.
      */
     private void registerInTime() {
         long deadline = System.nanoTime() + REGISTER_TIMEOUT.toNanos();
@@ -104,12 +111,14 @@ final class Registration {
     }
 
     /**
-     * Sends one heartbeat, and registers again if the group no longer knows this process.
+     * Sends one heartbeat, and registers again if the metadata group no longer knows this process.
      *
      * @param report this server's status
-     * @param handOver receives each requested lease handover, at every heartbeat until it is done
-     * @param reconnect receives the volumes whose clients must reconnect
-     * @param snapshots called while snapshots are pending for volumes that this server coordinates
+     * @param handOver the callback for each requested lease handover; it is called at every
+     *     heartbeat until the handover is done
+     * @param reconnect the callback that receives the volumes whose clients must reconnect
+     * @param snapshots the callback that runs if snapshots are pending for volumes that this server
+     *     coordinates
      * @return the group's change counters, if it sends them
      * @throws StorageException {@code FENCED} if another process has replaced this server
      */
@@ -151,8 +160,8 @@ final class Registration {
     }
 
     /**
-     * Refuses a group that was recreated with empty mapping tables: it would assign the ids of this
-     * server's mirrors to other mirrors.
+     * Refuses to register with a metadata group that was recreated with empty mapping tables. Such
+     * a group would reuse the ids of this server's mirrors for other mirrors.
      */
     private void checkCluster() {
         if (client.ask(new Query.ShowStatus(true)) instanceof Answer.Status status

@@ -11,8 +11,8 @@ import javax.net.ssl.SSLSessionContext;
 
 /**
  * An {@link SslContext} that is rebuilt, with an empty session cache, whenever the TLS files are
- * reloaded. A resumed session presents no certificate, so it must not outlive the certificate
- * authority that was trusted when it began. Thread-safe.
+ * reloaded. The cache must be emptied because a peer that resumes a TLS session presents no
+ * certificate: it would keep its access after its certificate authority was removed. Thread-safe.
  */
 final class ReloadingSslContext extends SslContext {
 

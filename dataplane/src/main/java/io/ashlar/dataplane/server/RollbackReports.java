@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Lists the in-sync mirrors of a device page by page, and reports the rolled-back ones to the
- * metadata group. Thread-safe.
+ * Fetches the list of a device's in-sync mirrors from the metadata group, page by page, and reports
+ * to the group those that were restored to an older state. Thread-safe.
  */
 final class RollbackReports {
 
@@ -30,8 +30,8 @@ final class RollbackReports {
     /**
      * The result of one pass over a device.
      *
-     * @param listed how many in-sync mirrors the device has
-     * @param reported how many of them were reported
+     * @param listed the number of in-sync mirrors on the device
+     * @param reported the number of mirrors that were reported as rolled back
      */
     record Walk(int listed, int reported) {}
 

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a device's scrub position as one line of text, in the file {@code scrub} of its directory.
- * The position is only a hint: if the file is missing or invalid, a new round starts.
+ * Stores a device's scrub position as one line of text, in the file {@code scrub} of the device's
+ * directory. The position is only a hint: if the file is missing or invalid, the scrub starts again
+ * from the beginning of the device.
  */
 final class ScrubFile {
 
@@ -35,14 +36,15 @@ final class ScrubFile {
     }
 
     /**
-     * A position in a scrub round.
+     * A position in a scrub round, which is one pass over the whole device.
      *
      * @param mirror the lowest mirror id still to verify
-     * @param page the next page of that mirror
-     * @param bytes the bytes read in this round
-     * @param bad the bad blocks found in this round
-     * @param started when this round started, in milliseconds since 1970
-     * @param ended when the previous round ended, in the same unit; 0 if there was none
+     * @param page the next page to verify in the mirror with that id
+     * @param bytes the number of bytes read in this round
+     * @param bad the number of bad blocks found in this round
+     * @param started the start time of this round, in milliseconds since 1970
+     * @param ended the end time of the previous round, in milliseconds since 1970; 0 if there was
+     *     none
      */
     record Progress(long mirror, int page, long bytes, long bad, long started, long ended) {
 

@@ -11,8 +11,9 @@ import io.ashlar.metadata.api.Query;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Passes the bad blocks that a scrub found to the volume's coordinator. If the volume has none,
- * this server takes it over, so that the next report is delivered. Blocks the scrub's thread.
+ * Passes the bad blocks that a scrub found to the volume's coordinator, which repairs them. If the
+ * volume has no coordinator, this server starts one, which then receives the scrub's next report.
+ * Calls block the scrub's thread.
  */
 class ScrubReports {
 
@@ -30,7 +31,8 @@ class ScrubReports {
         shard.execute(() -> told.complete(shard.mirrors().scrubbed(mirror, found)));
         boolean heard = told.join();
         if (client.ask(new Query.ReadVolume(volume)) instanceof Answer.Volume v) {
-            // A mirror keeps the session of a coordinator that is gone, so check the lease too.
+            // A mirror may still have a session with a coordinator that is gone, so also check that
+            // the volume has a lease holder.
             if (!heard || v.view().volume().lease().holder().isEmpty()) {
                 shard.execute(() -> shard.volume(v.view()).care());
             }

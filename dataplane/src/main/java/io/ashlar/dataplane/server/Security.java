@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param tls the certificates for mutual TLS between daemons; without them, traffic is not
  *     encrypted and every host that reaches a port is trusted
  * @param nbd whether NBD clients on TCP use TLS; clients on the unix socket never do
- * @param access what each client may do with each volume
+ * @param access the rules for what each client may do with each volume
  * @param keys the master keys for encrypted volumes
  */
 public record Security(Optional<TlsFiles> tls, TlsMode nbd, AccessRules access, MasterKeys keys) {

@@ -14,18 +14,19 @@ import java.util.function.Supplier;
 /**
  * The configuration of a storage server.
  *
- * @param server its name, which must not change between restarts
- * @param zone its failure domain
- * @param directory where it stores its identity
- * @param devices where it stores blocks; an empty directory is formatted
+ * @param server the server's name, which must not change between restarts
+ * @param zone the server's failure domain
+ * @param directory the directory in which the server stores its identity
+ * @param devices the devices on which the server stores blocks; a device whose directory is empty
+ *     is formatted
  * @param metadata the addresses of the metadata peers, as {@code host:port,host:port,...}
- * @param peer the listen address for other servers; port 0 for any free one
- * @param nbd the listen address for clients; port 0 for any free one
+ * @param peer the listen address for other servers; port 0 selects any free port
+ * @param nbd the listen address for clients; port 0 selects any free port
  * @param nbdAlso further listen addresses for clients, which are not advertised
  * @param nbdSocket a unix socket for clients on this machine
  * @param shards the number of event loops, 1 to 64
  * @param timing the protocol's timeouts, which must be equal on all servers of a cluster
- * @param resyncBytesPerSecond the resync bandwidth limit of each volume, at least 1 MiB
+ * @param resyncBytesPerSecond the resync bandwidth limit of each volume, at least 1 MiB/s
  * @param scrub the settings for background scrubbing
  * @param security the TLS, access and key settings
  * @param mapBytes the off-heap memory for the block maps of each device, at least 1 MiB
@@ -172,9 +173,10 @@ public record ServerConfig(
     /**
      * The configuration of one device.
      *
-     * @param path its directory
-     * @param size supplies its capacity, which the device then stores. Called only when the device
-     *     is formatted, because its disk may not be mounted before
+     * @param path the device's directory
+     * @param size the supplier of the device's capacity. It is called only when the device is
+     *     formatted, because the disk may not be mounted before then. Afterwards the device stores
+     *     its own capacity
      */
     public record OneDevice(Path path, Supplier<ByteSize> size) {
 
@@ -192,7 +194,10 @@ public record ServerConfig(
      */
     public record Scrub(long bytesPerSecond, Duration pause) {
 
-        /** 16 MiB/s, once a day: a TiB takes 18 hours. */
+        /**
+         * The default: 16 MiB/s, with a pause of one day between rounds. Scrubbing one TiB then
+         * takes 18 hours.
+         */
         public static final Scrub DEFAULT = new Scrub(16L << 20, Duration.ofHours(24));
     }
 

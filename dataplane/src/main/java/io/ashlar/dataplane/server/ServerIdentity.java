@@ -30,12 +30,13 @@ public record ServerIdentity(ServerId server, UUID identity, ClusterId cluster) 
     private static final String FILE = "identity.properties";
 
     /**
-     * Reads the identity, or creates it. Refuses to create one for a name that the metadata group
-     * already knows, because that server had a different directory.
+     * Reads the identity from a server's directory, or creates it there. It refuses to create an
+     * identity for a server name that the metadata group already knows, because that server's
+     * identity must be in a different directory.
      *
      * @throws StorageException {@code INVALID} if the directory belongs to another server, {@code
-     *     WRONG_CLUSTER} if to another cluster, {@code ALREADY_EXISTS} if the server has another
-     *     directory, {@code IO} if it cannot be used
+     *     WRONG_CLUSTER} if it belongs to another cluster, {@code ALREADY_EXISTS} if the server has
+     *     another directory, {@code IO} if the directory cannot be used
      */
     static ServerIdentity of(
             Path directory, ServerId server, ClusterId cluster, MetadataClient client) {

@@ -5,7 +5,10 @@ import io.ashlar.metadata.api.Answer;
 import io.ashlar.metadata.api.MetadataClient;
 import io.ashlar.metadata.api.Query;
 
-/** Reads the registered servers and devices, for callers that cannot continue without them. */
+/**
+ * Reads the registered servers and devices from the metadata group, and throws an exception if the
+ * group does not return them.
+ */
 final class ServerList {
 
     private ServerList() {}

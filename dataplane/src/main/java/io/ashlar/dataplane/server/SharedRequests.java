@@ -8,23 +8,31 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keeps one request in flight for each key, on a virtual thread. Callers with the same key share
- * answers. Thread-safe.
+ * Merges concurrent requests that have the same key. At most one request per key is in flight, on a
+ * virtual thread, and its answer is delivered to several callers. Thread-safe.
  */
 final class SharedRequests<K, A> {
 
-    /** Which answer a caller gets if a request with its key is already in flight. */
+    /**
+     * Selects the answer that a caller gets if a request with the same key is already in flight.
+     */
     enum Late {
-        /** The answer to that request. For idempotent commands. */
+        /** The caller gets the answer to the request in flight. This suits idempotent commands. */
         JOINS,
-        /** The answer to the next request. For reads, which must start after the call. */
+        /**
+         * The caller gets the answer to the next request. This suits reads, which must start after
+         * the call to return current data.
+         */
         WAITS_FOR_NEXT
     }
 
     private final Late late;
     private final Function<K, A> request;
 
-    /** Has a key for as long as its thread runs. */
+    /**
+     * The callers that arrived while a request was in flight, by key. A key is present exactly
+     * while its request is in flight.
+     */
     private final Map<K, List<Consumer<A>>> waiting = new HashMap<>();
 
     /** Creates an instance. {@code request} may block, and must not throw. */
@@ -52,7 +60,10 @@ final class SharedRequests<K, A> {
         });
     }
 
-    /** Returns the late callers that share the answer. */
+    /**
+     * Ends the request for a key, and returns the callers that arrived meanwhile and share its
+     * answer. If they need a newer answer, it starts another request for them instead.
+     */
     private synchronized List<Consumer<A>> ended(K key) {
         List<Consumer<A>> callers = waiting.getOrDefault(key, List.of());
         if (late == Late.JOINS || callers.isEmpty()) {

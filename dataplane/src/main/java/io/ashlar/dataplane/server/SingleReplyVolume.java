@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Enforces one reply per request. {@link VolumeCatalog} wraps every volume and snapshot in it, so
- * the rule holds for all front ends. A client may reuse a request's identifier after the first
- * reply, and would mistake a second reply for that of its next request. Runs on the volume's loop.
+ * Wraps an attached volume, and discards any second reply to the same request. A client may reuse a
+ * request's identifier after the first reply, so it would mistake a second reply for the reply to
+ * its next request. {@link VolumeCatalog} wraps every volume and snapshot in this class, which
+ * protects all front ends. Runs on the volume's loop.
  */
 final class SingleReplyVolume implements AttachedVolume {
 

@@ -271,7 +271,7 @@ public final class StorageServer implements AutoCloseable {
     /**
      * Starts a server, and returns when it is registered and accepts clients.
      *
-     * @param client must be closed by the caller, after the server
+     * @param client the metadata client, which the caller must close after closing the server
      * @throws StorageException if the server cannot start; nothing is left running
      */
     public static StorageServer start(ServerConfig config, MetadataClient client, Metrics metrics) {
@@ -328,7 +328,10 @@ public final class StorageServer implements AutoCloseable {
         }
     }
 
-    /** A replaced process has outdated mirrors and leases: it must serve nothing more. */
+    /**
+     * Sends a heartbeat, and stops the server if another process has replaced it. The mirrors and
+     * leases of a replaced process are outdated, so it must not serve any more requests.
+     */
     private void stopIfReplaced(Runnable heartbeat) {
         try {
             heartbeat.run();

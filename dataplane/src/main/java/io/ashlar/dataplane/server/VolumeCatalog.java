@@ -36,16 +36,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Resolves export names and attaches volumes for the NBD front end. A volume that this server
- * already coordinates or forwards to can be attached while the metadata group is unavailable
- * (protocol.md, P9). Thread-safe.
+ * Resolves export names and attaches volumes for the NBD front end. If this server already
+ * coordinates a volume, or already forwards its I/O to the lease holder, the volume can be attached
+ * even while the metadata group is unavailable (protocol.md, P9). Thread-safe.
  */
 final class VolumeCatalog implements VolumeDirectory {
 
     /** How long to wait for the metadata group before using the cached volume for a name. */
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The limit on extents in concurrent takeovers. */
+    /** The maximum number of extents that are taken over at the same time. */
     private static final int EXTENTS_AT_ONCE = 160;
 
     /** Acquiring a lease costs about as much as taking over this many extents. */
@@ -134,8 +134,9 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     /**
-     * Published volumes are not listed: clients query each listed export, and some stop at the
-     * first refusal.
+     * Returns whether a volume can be opened by its plain name, which a volume published to a node
+     * cannot. Only such volumes are listed, because clients query each listed export, and some stop
+     * at the first refusal.
      */
     private static boolean opensByName(VolumeRow volume) {
         return Admission.of(volume.publications()).admits(0);
@@ -262,8 +263,9 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     /**
-     * Returns the permits for an attachment. Extents cost nothing if a live lease holder has them.
-     * The cap keeps a large volume from taking all permits.
+     * Returns the number of permits that an attachment takes in the attach queue. If the volume has
+     * a live lease holder, no takeover is needed, so its extents are not counted. Otherwise their
+     * count is capped, so that a large volume cannot take all permits.
      */
     private static int weight(VolumeView view) {
         boolean held =
@@ -279,8 +281,9 @@ final class VolumeCatalog implements VolumeDirectory {
     }
 
     /**
-     * Removes the publications before caching, so that an outdated list refuses no client. The
-     * coordinator has the current list.
+     * Removes the list of publications from a view before it is cached, so that no client is
+     * refused on the basis of an outdated list. The coordinator checks clients against the current
+     * list.
      */
     private static VolumeView withoutPublications(VolumeView view) {
         return new VolumeView(

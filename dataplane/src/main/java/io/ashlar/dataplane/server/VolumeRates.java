@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Computes the per-volume rates that a heartbeat reports, for volumes in resync and for the busiest
- * ones. Does no I/O. One thread polls, and any thread may read.
+ * Computes the I/O and resync rates that a heartbeat reports for each volume. Only volumes that are
+ * being resynced and the busiest volumes are included. Does no I/O. One thread adds samples, and
+ * any thread may read the rates.
  */
 final class VolumeRates {
 
@@ -39,9 +40,9 @@ final class VolumeRates {
     /**
      * Takes a new sample.
      *
-     * @param clients the client totals of each volume at this server, by name
-     * @param left the bytes still to resync for each volume coordinated here, by name
-     * @param nanos the time on any monotonic clock
+     * @param clients the totals of client I/O at this server, by volume name
+     * @param left the bytes still to resync for each volume coordinated here, by volume name
+     * @param nanos the current time on any monotonic clock
      */
     void poll(Map<String, ClientTotals> clients, Map<String, Long> left, long nanos) {
         double seconds = (nanos - polledAt) / 1e9;

@@ -7,8 +7,9 @@ import io.ashlar.dataplane.store.StoreRequest;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the write payload queued for this server's devices. Each sending server has its own limit,
- * but a hung disk would accumulate the writes of all of them. Thread-safe.
+ * Limits the total bytes of writes that are queued for this server's devices. Each sending server
+ * already limits its own writes in flight, but without this shared limit a hung disk would
+ * accumulate the writes of all servers in memory. Thread-safe.
  */
 final class DeviceBacklog {
 

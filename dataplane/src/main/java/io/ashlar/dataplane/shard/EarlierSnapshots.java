@@ -25,7 +25,8 @@ public final class EarlierSnapshots {
     }
 
     /**
-     * Resolves the name of an earlier snapshot, or a mark. Returns empty if it is not a valid base.
+     * Resolves the base of a changed-block query, which is given as the name of an earlier snapshot
+     * or as the text form of a {@code SnapshotMark}. Returns empty if the text names no valid base.
      */
     static Optional<SnapshotMark> mark(
             ClusterId cluster, VolumeView view, SnapshotRow snapshot, String since) {

@@ -9,7 +9,10 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the lifecycle of each lease epoch, and forwards its coordinator's events. */
+/**
+ * Logs when this server begins and ends coordinating a volume under a lease epoch, and passes the
+ * coordinator's events on to a consumer.
+ */
 final class LeaseLog implements LeaseWatcher {
 
     private static final Logger LOG = LoggerFactory.getLogger(VolumeHost.class);

@@ -16,7 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard's outgoing links to other servers, with their liveness probes. Runs on the shard's loop.
+ * Manages a shard's outgoing connections (links) to other servers. When a server is late in
+ * answering, this class opens a second connection to it, a probe, to find out whether its process
+ * is still running. Runs on the shard's loop.
  */
 final class Links {
 
@@ -54,7 +56,10 @@ final class Links {
         return entry != null && entry.link != null;
     }
 
-    /** Returns whether the server supports roll calls; true while there is no link to it. */
+    /**
+     * Returns whether the server supports roll calls, the check for disconnected clients (nbd.md).
+     * Returns true while there is no link to the server.
+     */
     boolean callsRoll(ServerId server) {
         ServerLink entry = byServer.get(server);
         return entry == null || entry.link == null || entry.link.callsRoll();
@@ -119,7 +124,8 @@ final class Links {
     }
 
     /**
-     * A link without messages. Its hello and heartbeats show that the remote process is running.
+     * Handles a probe: a connection that carries no requests. The hello message and the heartbeats
+     * on it show that the remote process is running.
      */
     private final class Probe implements LinkHandler<ToPeer, FromPeer> {
 

@@ -6,9 +6,10 @@ import io.ashlar.dataplane.store.Lender;
 import io.netty.channel.EventLoop;
 
 /**
- * Lends a shard's thread to devices for inline I/O (threads.md). The thread may also wait for a
- * sync, but only while the shard sees nothing but consecutive writes to one extent: any other
- * client would be delayed by each sync. Runs on the shard's loop.
+ * Lets devices run short writes directly on a shard's event loop thread (threads.md). A device may
+ * also run a sync on that thread, but only while the shard's recent traffic consists of consecutive
+ * writes to one extent, which suggests a single client. If the shard had several clients, each sync
+ * for one of them would delay all the others. Runs on the shard's loop.
  */
 final class LoopLender implements Lender {
     /** After this many consecutive writes, the shard is assumed to have a single writer. */
@@ -23,8 +24,8 @@ final class LoopLender implements Lender {
     }
 
     /**
-     * Observes a request to a mirror, sent or received. The same write is seen once for each
-     * mirror.
+     * Updates the count of consecutive writes with a mirror request that the shard sent or
+     * received. The shard sees the same write once for each mirror, and counts it only once.
      */
     void saw(MirrorRequest request) {
         if (request instanceof MirrorRequest.Write write) {
@@ -36,7 +37,10 @@ final class LoopLender implements Lender {
         }
     }
 
-    /** Records work for another client, which ends the streak. */
+    /**
+     * Records work other than the single writer's writes and flushes, which resets the count of
+     * consecutive writes.
+     */
     void sawAnother() {
         streak = 0;
     }

@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MirrorHost {
 
-    /** This failure ends only the mirror's session. The coordinator resends the missing writes. */
+    /**
+     * The reply to a write while the backlog is full. This error ends only the mirror's session
+     * with its coordinator, which then resends the missing writes.
+     */
     private static final StoreAnswer BACKLOG_FULL =
             new StoreAnswer.Failed(
                     ErrorCode.INVALID, "the write backlog of the server's devices is full");
@@ -79,7 +82,10 @@ public final class MirrorHost {
                 .toList();
     }
 
-    /** Returns whether an in-sync mirror lacks flushed data here, or is missing. */
+    /**
+     * Returns whether the given in-sync mirror is missing on this shard, or lacks data that was
+     * flushed.
+     */
     public boolean lacksFlushedData(InSyncMirror expected) {
         Hosted hosted = mirrors.get(expected.mirror());
         return hosted == null || hosted.mirror().lacks(expected.flushed());
@@ -114,7 +120,10 @@ public final class MirrorHost {
         }
     }
 
-    /** Tells the device whether to expect reads. A coordinator prefers its local mirror. */
+    /**
+     * Tells the device whether to expect reads of a mirror. Reads are expected if the coordinator
+     * runs on this server, because a coordinator prefers to read from its local mirror.
+     */
     private static void hint(DeviceStore device, ReplyPath path, ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence) {
             device.expectReads(message.mirror(), path instanceof ReplyPath.Here);
@@ -199,8 +208,9 @@ public final class MirrorHost {
     }
 
     /**
-     * Starts the batches. Only a single device may borrow the loop's thread; several run in
-     * parallel on their own threads.
+     * Starts the batched requests. If only one device has requests, it may run them on the loop's
+     * thread. If several devices have requests, each uses its own thread, so that they work in
+     * parallel.
      */
     private void unplug() {
         if (plugged.size() == 1) {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the parent snapshot of a clone. Reads are queued until the metadata group has said where
- * the snapshot is stored. Runs on the shard's loop.
+ * Reads blocks from the parent snapshot of a clone. Reads are queued until the metadata group has
+ * returned the location of that snapshot. Runs on the shard's loop.
  */
 final class OriginBlocks implements OriginSource {
 
@@ -69,7 +69,10 @@ final class OriginBlocks implements OriginSource {
         ready.forEach(request -> request.accept(opened));
     }
 
-    /** Keeps at most one timer, however often {@link #look} is called meanwhile. */
+    /**
+     * Schedules another lookup unless one is already scheduled, so that repeated calls of {@link
+     * #look} do not accumulate timers.
+     */
     private void retryLater() {
         if (!retryScheduled) {
             retryScheduled = true;

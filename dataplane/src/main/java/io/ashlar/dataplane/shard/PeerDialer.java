@@ -10,9 +10,9 @@ import io.netty.channel.EventLoop;
 public interface PeerDialer {
 
     /**
-     * Connects, and reconnects until the result is closed.
+     * Connects to a server, and reconnects after failures until the returned handle is closed.
      *
-     * @param shard the caller's shard, which is sent in the hello
+     * @param shard the index of the caller's shard, which is sent in the hello message
      * @param loop the loop on which the handler is called
      */
     AutoCloseable dial(

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Assigns each volume, and all its mirrors on this server, to one shard. Thread-safe: links on any
- * loop consult it for every message.
+ * Assigns each volume, and all its mirrors on this server, to one shard. Thread-safe, because every
+ * event loop uses it to route each incoming message.
  */
 public final class Placements {
 
@@ -30,8 +30,9 @@ public final class Placements {
     }
 
     /**
-     * Returns the loop for an incoming link from a remote shard. Servers with equal shard counts
-     * assign volumes identically, so the link's messages need not change threads.
+     * Returns the event loop that should serve an incoming link from a remote shard. Two servers
+     * with the same number of shards assign volumes to the same shard indexes, so the link's
+     * messages then arrive on the thread that handles them.
      */
     public EventLoop home(int theirShard) {
         return shards.get(theirShard % shards.size()).loop();
@@ -50,7 +51,8 @@ public final class Placements {
     }
 
     /**
-     * Returns the shard for a message, or empty if the mirror is unknown here. A fence assigns it.
+     * Returns the shard for a message, or empty if the mirror is unknown here. A {@code Fence}
+     * request names the mirror's volume, so it also assigns the mirror to a shard.
      */
     public Optional<Shard> of(ToMirror message) {
         if (message.request() instanceof MirrorRequest.Fence fence) {

@@ -3,12 +3,17 @@ package io.ashlar.dataplane.shard;
 import java.time.Duration;
 
 /**
- * Decides when a link needs a probe beside it (wire.md, "Probes"). Time is passed in, as
+ * Decides when to open a probe, a second connection that checks whether a remote server is still
+ * running (wire.md, "Probes"). A probe is needed when the main link has waited 300 ms for an
+ * answer, and stays open for another 10 s after that wait ends. Callers pass in the time, in
  * nanoseconds of a monotonic clock.
  */
 final class ProbeDemand {
 
-    /** A healthy, active link delivers a {@code PONG} every 250 ms. */
+    /**
+     * How long the link may wait for an answer before a probe is needed. A healthy, active link
+     * delivers a {@code PONG} every 250 ms.
+     */
     private static final long OVERDUE = Duration.ofMillis(300).toNanos();
 
     /** How long a probe stays open: a server that was late is likely to be late again. */

@@ -62,10 +62,10 @@ public final class Shard implements AutoCloseable {
     /**
      * Creates a shard that is not started yet.
      *
-     * @param index its number on this server
-     * @param peers opens links to other servers
-     * @param control sends requests to the metadata group, off the loop
-     * @param notes receives coordinator events, with the name of their volume
+     * @param index the shard's number on this server
+     * @param peers the dialer that opens links to other servers
+     * @param control the client that sends requests to the metadata group without blocking the loop
+     * @param notes the receiver of coordinator events, each with the name of its volume
      */
     public Shard(
             int index,
@@ -118,7 +118,7 @@ public final class Shard implements AutoCloseable {
     /**
      * Returns a counter that advances only while the shard has work. Thread-safe.
      *
-     * @deprecated the server polls its shards every second, and no longer uses this
+     * @deprecated the server polls its shards every second, and no longer uses this counter
      */
     @Deprecated
     public long events() {
@@ -308,9 +308,9 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Sends a request from a coordinator or snapshot reader. A local mirror gets it as a task on
-     * its shard, which may be another one for a clone's parent. A remote mirror gets it over the
-     * link.
+     * Sends a request from a coordinator or snapshot reader to a mirror. A mirror on this server
+     * receives the request as a task on its own shard; that is a different shard only when a clone
+     * reads from its parent. A remote mirror receives the request over the link to its server.
      */
     void send(ServerId server, ToMirror message) {
         wake();
@@ -327,7 +327,8 @@ public final class Shard implements AutoCloseable {
     }
 
     /**
-     * Fakes the refusal of a server that predates snapshots. The real request would close the link.
+     * Creates a local error reply in place of sending a snapshot request to a server whose release
+     * has no snapshots. That server would close the link if it received the request.
      */
     private static FromMirror tooOld(ServerId server, ToMirror message) {
         return new FromMirror(

@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * The metrics of one shard.
  *
- * @param volumes the volumes that it coordinates, by name
- * @param peers the servers to which it has or needs links
+ * @param volumes the metrics of the volumes that the shard coordinates, by volume name
+ * @param peers the metrics of the servers to which the shard has or needs links
  * @param busy whether a coordinator has work, or a volume has mirrors joining, leaving or missing
  */
 public record ShardReading(

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A shard's timer. It ticks every 25 ms while there is work, and otherwise once a second to measure
- * the loop's delay. Runs on the shard's loop.
+ * A shard's timer. It ticks every 25 ms while the shard has work. An idle shard still ticks once a
+ * second, so that the timer can measure how late the event loop runs it. Runs on the shard's loop.
  */
 final class Ticker {
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -27,8 +27,8 @@ final class Ticker {
     private volatile long due = System.nanoTime();
 
     /**
-     * Creates a timer that calls {@code work} at each tick, which returns whether the shard is
-     * busy.
+     * Creates a timer that calls {@code work} at each tick. That callback returns whether the shard
+     * is busy.
      */
     Ticker(EventLoop loop, Liveness liveness, BooleanSupplier work) {
         this.liveness = liveness;
@@ -49,8 +49,8 @@ final class Ticker {
     }
 
     /**
-     * Returns whether the last eight ticks all found work, which takes more than one routine
-     * request.
+     * Returns whether the last eight ticks all found work. A single periodic request of an idle
+     * coordinator does not last that long.
      */
     boolean working() {
         return busyTicks >= WORKING_TICKS;

@@ -9,13 +9,13 @@ import java.util.function.Consumer;
 /**
  * A storage device, which holds the journals and block maps of many mirrors.
  *
- * <p>Requests for one mirror take effect in submission order: a read sees all earlier appends, a
- * sync covers them, and a persist follows them. A {@code Sync} is a barrier for the whole device,
- * and concurrent syncs share one disk flush.
+ * <p>Requests for one mirror take effect in submission order: a {@code Read} sees all earlier
+ * appends, a {@code Sync} makes them durable, and a {@code Persist} takes effect after them. A
+ * {@code Sync} is a barrier for the whole device, and concurrent syncs share one disk flush.
  *
- * <p>Replies run on the device's threads. The reply to a read may also run on the caller's thread
- * before {@link #submit} returns. Replies are not ordered between mirrors, or between reads and
- * other requests. The receiver must hand each reply to the thread that owns the mirror.
+ * <p>Reply callbacks run on the device's threads. The reply to a read may also run on the caller's
+ * thread before {@link #submit} returns. Replies are not ordered between mirrors, or between reads
+ * and other requests. The callback must hand each reply to the thread that owns the mirror.
  */
 public interface DeviceStore extends AutoCloseable {
 
@@ -56,9 +56,9 @@ public interface DeviceStore extends AutoCloseable {
     }
 
     /**
-     * Hints whether clients will read from this mirror. If not, its large writes can bypass the
-     * page cache. The default is true, which expires after a long run of large writes without a
-     * read. Thread-safe.
+     * Tells the device whether clients are likely to read from this mirror. If they are not, large
+     * writes to the mirror can bypass the page cache. Without this hint the device expects reads,
+     * until the mirror has had a long run of large writes without a read. Thread-safe.
      */
     default void expectReads(MirrorId mirror, boolean expected) {}
 

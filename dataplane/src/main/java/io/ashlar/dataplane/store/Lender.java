@@ -1,16 +1,21 @@
 package io.ashlar.dataplane.store;
 
 /**
- * A thread, usually an event loop, that offers to run short device work inline to avoid waking the
- * device thread. It must tolerate a disk call that hangs.
+ * Lets a device run short pieces of work on the caller's thread, usually an event loop, which saves
+ * waking the device thread. An implementation must keep serving its other clients if that work
+ * hangs in a disk call.
  */
 public interface Lender {
 
-    /** Runs the work soon and returns true, or declines and returns false. */
+    /**
+     * Schedules the work to run soon on the caller's thread and returns true, or declines and
+     * returns false.
+     */
     boolean lend(Runnable work);
 
     /**
-     * Returns whether the thread has no other clients, so that it can afford to wait for a sync.
+     * Returns whether the thread serves only one client at present, so that blocking it in a sync
+     * delays no other client.
      */
     boolean hasTime();
 }

@@ -11,19 +11,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The parent snapshot ("origin") from which a clone and its snapshots read their unwritten blocks.
- * It is part of a mirror's label. A clone that has copied all of its parent's data no longer
- * inherits, but its earlier snapshots still do.
+ * Identifies the parent snapshot (the "origin") from which a clone and its snapshots read the
+ * blocks that the clone has not written. It is part of a mirror's label. Once a clone has copied
+ * all of its parent's data, the volume itself no longer reads from the parent, but snapshots taken
+ * before that still do.
  *
- * @param originVolume the parent's volume id, or 0 if nothing inherits
+ * @param originVolume the parent's volume id, or 0 if neither the volume nor any of its snapshots
+ *     reads from a parent
  * @param originSnapshot the parent's snapshot id
- * @param generation see {@link Origin#generation}
- * @param lastSnapshot the highest id of a snapshot that inherits, or {@link Long#MAX_VALUE} while
- *     the volume itself does; it never increases
+ * @param generation the depth of the clone chain; see {@link Origin#generation}
+ * @param lastSnapshot the highest id of a snapshot that reads from the parent, or {@link
+ *     Long#MAX_VALUE} while the volume itself still does; it never increases
  * @param originExtents the number of extents in the parent snapshot, or 0 if unknown
- * @param originCut the snapshot point in the parent's extent with this mirror's index, which
- *     distinguishes the snapshot from an abandoned attempt; {@link Position#START} if there is none
- *     or it is unknown
+ * @param originCut the position of the parent snapshot in the parent's extent that has the same
+ *     index as this mirror's extent. It distinguishes the snapshot from an abandoned attempt with
+ *     the same id. It is {@link Position#START} if the parent has no such extent or the position is
+ *     unknown
  */
 public record Lineage(
         long originVolume,

@@ -8,18 +8,18 @@ import java.util.Optional;
 
 /**
  * The metadata that a device stores with each mirror. The mapping tables can be rebuilt from these
- * labels alone.
+ * labels alone. A coordinator refreshes the label each time it activates the extent.
  *
  * @param cluster the cluster that owns the mirror
  * @param volume the volume that the extent belongs to
- * @param volumeName the volume's name at the last activation
- * @param volumeBytes the volume's size at the last activation
+ * @param volumeName the volume's name when the label was last refreshed
+ * @param volumeBytes the volume's size when the label was last refreshed
  * @param extent the extent that the mirror is a replica of
  * @param extentIndex the extent's index in the volume
  * @param extentBlocks the extent's size in blocks
- * @param key the wrapped key of an encrypted volume, as of the last activation
- * @param lineage the parent of a clone; empty if only versions that did not record it have labelled
- *     the mirror
+ * @param key the wrapped key of an encrypted volume when the label was last refreshed
+ * @param lineage the parent snapshot, if the volume is a clone; empty if the label was written only
+ *     by earlier releases, which did not record the lineage
  */
 public record MirrorLabel(
         ClusterId cluster,

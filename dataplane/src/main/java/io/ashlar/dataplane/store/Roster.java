@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * A mirror's latest copy of its extent's in-sync set.
  *
- * @param setVersion the version of the set
- * @param inSync the members of the set
- * @param history the extent's epoch history
+ * @param setVersion the version of the in-sync set
+ * @param inSync the mirrors in the in-sync set
+ * @param history the extent's epochs, each with the sequence number at which it started
  */
 public record Roster(long setVersion, List<MirrorId> inSync, List<EpochStart> history) {
 

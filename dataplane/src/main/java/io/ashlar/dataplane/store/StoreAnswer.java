@@ -20,14 +20,17 @@ public sealed interface StoreAnswer {
     /**
      * The reply to {@code Verify} if no block is damaged.
      *
-     * @param bytes the bytes of block data that were read
+     * @param bytes the number of bytes of block data that were read
      */
     record Verified(long bytes) implements StoreAnswer {}
 
     /** The reply to {@code ListChanged}. */
     record Changed(BlockSet blocks) implements StoreAnswer {}
 
-    /** The reply to a block status request, with one kind per block (see {@code PageImage}). */
+    /**
+     * The reply to a block status request. It has one status code per block, such as {@code
+     * PageImage.DATA} or {@code PageImage.HOLE}.
+     */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Kinds(byte[] kinds) implements StoreAnswer {}
 
@@ -52,18 +55,23 @@ public sealed interface StoreAnswer {
     record Tail(List<JournalRecord.Write> records) implements StoreAnswer {}
 
     /**
-     * Some blocks of a read or {@code Verify} failed their checksum.
+     * The reply to a read or {@code Verify} in which some blocks failed their checksum.
      *
      * @param bad the numbers of the damaged blocks
-     * @param seqs for each damaged block, the seq of the change that it should hold
+     * @param seqs for each damaged block, the sequence number of the change whose data it should
+     *     hold
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Corrupt(long[] bad, long[] seqs) implements StoreAnswer {}
 
     /**
-     * The request failed. With {@code NO_SPACE}, nothing was appended and the device keeps working.
-     * {@code NOT_FOUND} means that the mirror does not exist. With {@code IO}, the device has
-     * failed, and all later requests fail too.
+     * The request failed. The most important error codes are:
+     *
+     * <ul>
+     *   <li>{@code NO_SPACE}: nothing was appended, and the device keeps working.
+     *   <li>{@code NOT_FOUND}: the mirror does not exist, or lacks the requested snapshot.
+     *   <li>{@code IO}: the device has failed, and all later requests fail too.
+     * </ul>
      */
     record Failed(ErrorCode code, String message) implements StoreAnswer {}
 }

@@ -11,8 +11,9 @@ import java.util.Set;
 public sealed interface StoreRequest {
 
     /**
-     * Durably creates the mirror, filled with zeros. If it exists for the same extent, it takes the
-     * new label and grows as needed; new blocks are zeros. A mirror never shrinks.
+     * Durably creates the mirror, filled with zeros. If the mirror already exists for the same
+     * extent, its label is replaced, and it grows to the size in the new label; the added blocks
+     * are zeros. A mirror never shrinks.
      */
     record Create(MirrorLabel label) implements StoreRequest {}
 
@@ -24,8 +25,9 @@ public sealed interface StoreRequest {
 
     /**
      * Appends a record to the journal. The reply comes once the record would survive a process
-     * crash. A {@code Write} whose seq is not the mirror's last plus 1 fails with {@code INVALID},
-     * so that appends queued behind a failed one cannot leave a gap.
+     * crash. A {@code Write} fails with {@code INVALID} unless its sequence number directly follows
+     * that of the mirror's newest change. Appends that were queued behind a failed append therefore
+     * cannot leave a gap.
      */
     record Append(JournalRecord record) implements StoreRequest {}
 
@@ -36,12 +38,16 @@ public sealed interface StoreRequest {
     record Read(BlockRange range) implements StoreRequest {}
 
     /**
-     * Scrubs the blocks of {@code page} and its stored map page, reading from the disk and
-     * bypassing all caches. It runs in the background and may take long.
+     * Scrubs one page (256 blocks) of the mirror: verifies the checksums of its blocks and of the
+     * part of the block map that describes them. It reads from the disk and bypasses all caches. It
+     * runs in the background and may take long.
      */
     record Verify(int page) implements StoreRequest {}
 
-    /** Lists the blocks whose last change, including trims, has a seq above {@code after}. */
+    /**
+     * Lists the blocks whose last change has a sequence number above {@code after}. A trim counts
+     * as a change.
+     */
     record ListChanged(long after) implements StoreRequest {}
 
     /**
@@ -54,8 +60,8 @@ public sealed interface StoreRequest {
     record SurveyAsOf(Cut cut, BlockRange range) implements StoreRequest {}
 
     /**
-     * Returns the status of the blocks in a snapshot that changed after seq {@code after}. Fails
-     * like {@code ReadAsOf}.
+     * Returns the block status, as of a snapshot, of the blocks whose version in that snapshot has
+     * a sequence number above {@code after}. Fails like {@code ReadAsOf}.
      */
     record ListSince(Cut cut, long after, BlockRange range) implements StoreRequest {}
 
@@ -63,8 +69,9 @@ public sealed interface StoreRequest {
     record ListCuts() implements StoreRequest {}
 
     /**
-     * Deletes the snapshots that are in {@code known} but not in {@code keep}. Snapshots that the
-     * sender did not know of stay. The space is reclaimed in the background.
+     * Deletes the snapshots that are in {@code known} but not in {@code keep}. A snapshot that is
+     * not in {@code known} stays, because the sender may not have heard of it yet. The space is
+     * reclaimed in the background.
      */
     record KeepSnapshots(Set<SnapshotId> keep, KnownIds known) implements StoreRequest {
 
@@ -74,20 +81,25 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** Returns the block status of a range: one kind per block (see {@code PageImage}). */
+    /**
+     * Returns the block status of a range: one status code per block, as defined in {@code
+     * PageImage}.
+     */
     record Survey(BlockRange range) implements StoreRequest {}
 
     /**
-     * Reads and verifies the blocks of {@code page} that {@code mask} selects, with the old
-     * versions that snapshots need. If they do not fit into one message, the reply has a prefix of
-     * at least one block.
+     * Reads and verifies the blocks of {@code page} that {@code mask} selects, together with their
+     * old versions that snapshots need. If they do not all fit into one message, the reply contains
+     * only the first blocks, but at least one.
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record ReadImage(int page, long[] mask) implements StoreRequest {}
 
     /**
-     * Reads the changes with {@code from <= seq <= to} in order, up to {@code maxBytes} of payload
-     * but at least one change. The device retains all changes above the mirror's floor.
+     * Reads the mirror's recent changes with the sequence numbers {@code from} to {@code to},
+     * inclusive and in order. The reply has up to {@code maxBytes} of payload, but at least one
+     * change. The device retains all changes above the mirror's floor, which is the highest
+     * sequence number known to be committed.
      */
     record ReadTail(long from, long to, int maxBytes) implements StoreRequest {}
 }

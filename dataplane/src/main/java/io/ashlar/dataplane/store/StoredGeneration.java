@@ -3,13 +3,16 @@ package io.ashlar.dataplane.store;
 import io.ashlar.metadata.model.DeviceGeneration;
 
 /**
- * A device's record of its server's starts. It detects that the device was restored from an older
- * image (protocol.md, "Rolled-back servers"). It is stored before the server registers, so the
- * mapping tables hold {@code own}, or {@code base} if the registration did not arrive.
+ * The generation that a device stores, which advances each time its server starts. Comparing it
+ * with the generation in the mapping tables reveals that the device was restored from an older
+ * image (protocol.md, "Rolled-back servers"). The server stores this value before it registers. The
+ * mapping tables therefore hold {@code own}, or still hold {@code base} if the registration never
+ * reached them.
  *
- * @param base the generation in the mapping tables at the last start
- * @param own the generation that the last start registered, or tried to register
- * @param rolledBack whether a rollback was detected that is not yet in the mapping tables
+ * @param base the generation that the mapping tables held at the last start
+ * @param own the generation that the server registered, or tried to register, at the last start
+ * @param rolledBack whether the server has detected a rollback that the mapping tables have not
+ *     recorded yet
  */
 public record StoredGeneration(DeviceGeneration base, DeviceGeneration own, boolean rolledBack) {
     /** The value for a new device, or one that only earlier versions have opened. */
@@ -26,8 +29,9 @@ public record StoredGeneration(DeviceGeneration base, DeviceGeneration own, bool
         boolean ours = registered.token() == own.token() && registered.number() <= own.number();
         // Tables that were imported or rebuilt may have an earlier generation than the device.
         boolean current = ours || base.isAtLeast(registered);
-        // The registration of the last start may still be in flight. With the same token, the next
-        // start recognizes it.
+        // The registration sent at the last start may still be in flight, and may take effect
+        // later. Reuse its token, so that the next start recognizes that registration as this
+        // device's own.
         boolean inFlight = current && own.number() > registered.number();
         DeviceGeneration next =
                 new DeviceGeneration(

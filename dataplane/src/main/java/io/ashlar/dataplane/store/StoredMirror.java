@@ -10,13 +10,14 @@ import java.util.List;
  * The state of a mirror on a device.
  *
  * @param id the mirror's id
- * @param label the volume and extent that it belongs to
- * @param standing its persistent state; recovery has set {@code suspect} if the machine rebooted
- *     without a clean shutdown, the log ends before the last completed sync, or a sync failed
- * @param last the position of its newest change
+ * @param label the volume and extent that the mirror belongs to
+ * @param standing the mirror's persistent protocol state. Recovery marks it as suspect (unflushed
+ *     data may be lost) if the machine rebooted without a clean shutdown, if the log ends before
+ *     the last completed sync, or if a sync failed
+ * @param last the position of the mirror's newest change
  * @param stale the blocks that an unfinished resync has yet to copy
- * @param cuts its snapshot points
- * @param floor the highest seq that its journal records as committed
+ * @param cuts the mirror's snapshot points
+ * @param floor the highest sequence number that the mirror's journal records as committed
  */
 public record StoredMirror(
         MirrorId id,

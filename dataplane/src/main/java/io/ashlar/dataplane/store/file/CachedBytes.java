@@ -1,6 +1,6 @@
 package io.ashlar.dataplane.store.file;
 
-/** Non-blocking reads of a file from the page cache. Thread-safe. */
+/** Reads a file from the page cache without blocking. Thread-safe. */
 public interface CachedBytes {
 
     /** The maximum length of one read, in bytes. */

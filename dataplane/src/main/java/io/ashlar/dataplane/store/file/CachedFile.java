@@ -7,11 +7,12 @@ import java.lang.foreign.ValueLayout;
 import java.nio.file.Path;
 
 /**
- * Reads a file from the page cache, using {@code preadv2} with {@code RWF_NOWAIT}.
+ * Reads a file from the page cache without blocking, using {@code preadv2} with {@code RWF_NOWAIT}.
  *
  * <p>On a cache miss that call returns early, but it also starts readahead, which can block when
- * the disk's queue is full. After a miss, the next reads therefore check residency with {@code
- * mincore} first. The check is skipped again after a long run of hits, to save the system call.
+ * the disk's queue is full. After a miss, the next reads therefore first ask {@code mincore}
+ * whether their pages are cached. After a long run of hits, that check is dropped again to save the
+ * system call.
  */
 final class CachedFile implements CachedBytes, AutoCloseable {
 

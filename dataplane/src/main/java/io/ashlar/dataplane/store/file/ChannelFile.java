@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A device file backed by a {@code FileChannel}, with optional direct I/O.
  *
- * <p>It tracks the file's length itself. After a {@code stat} call, the file system records a
- * fine-grained timestamp for the next write, and the next sync must then write the inode too.
+ * <p>The class tracks the file's length itself, because calling {@code stat} would slow down syncs.
+ * After a {@code stat} call, the file system records a fine-grained timestamp for the next write,
+ * and the next sync must then write the inode too.
  */
 final class ChannelFile implements DeviceFile {
 
@@ -61,8 +62,9 @@ final class ChannelFile implements DeviceFile {
     }
 
     /**
-     * Retries a failed write as long as headroom can be released. Java reports ENOSPC only as
-     * localized text, so all errors are retried.
+     * Writes part of a buffer. After a failure it frees some of the reserved space ({@code
+     * Headroom}) and retries, for as long as any is left. Java reports ENOSPC only as localized
+     * text, so every error is treated as if the file system were full.
      */
     private int writePiece(ByteBuffer source, long at) throws IOException {
         while (true) {

@@ -13,8 +13,8 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
 
     /**
      * Returns a writer that may use direct I/O, for data that will not be read soon. Its writes
-     * need a {@link #sync} like any others. Call this right after opening: it reopens the path,
-     * which could later refer to another file.
+     * need a {@link #sync} like any others. Call this right after opening the file, because it
+     * opens the path a second time, and the path could later refer to another file.
      */
     default WriteBehind uncached() {
         return WriteBehind.through(this);
@@ -27,9 +27,9 @@ public interface DeviceFile extends ByteSource, ByteSink, AutoCloseable {
     boolean reserve(long at, long length) throws IOException;
 
     /**
-     * Keeps space available for overwrites on a copy-on-write file system. Returns false while some
-     * of it is missing, and the device must then count as full. The call is cheap after it has
-     * returned true. Every call must pass the same {@code bytes}.
+     * Reserves {@code bytes} of space for overwrites on a copy-on-write file system. Returns false
+     * if some of that space cannot be reserved; the device must then count as full. The call is
+     * cheap after it has returned true. Every call must pass the same {@code bytes}.
      */
     default boolean keepHeadroom(long bytes) {
         return true;

@@ -3,11 +3,12 @@ package io.ashlar.dataplane.store.file;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Suspends direct writes on a disk that is too slow for them. The direct writer blocks once a few
- * megabytes are in flight, so a slow disk does better with the kernel's writeback. Not thread-safe.
+ * Suspends direct writes on a disk that is too slow for them. Direct writes block the caller once a
+ * few megabytes are in flight, whereas the page cache can buffer much more, so a slow disk performs
+ * better with buffered writes. Not thread-safe.
  */
 final class DirectWritePolicy {
-    /** The time that each write may block its caller. */
+    /** The time for which each write may block its caller without counting as slow. */
     private static final long WRITE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
 
     /** The extra time allowed per byte, about the cost of allocating page cache for it. */
@@ -20,8 +21,9 @@ final class DirectWritePolicy {
     static final long PAUSE_BYTES = 512L << 20;
 
     /**
-     * The limit of the exponential backoff. Each trial evicts pages from the page cache, and
-     * refilling it costs more than staying with either method.
+     * The longest suspension of direct writes, in bytes written. Suspensions grow exponentially,
+     * because each new attempt at direct writes evicts pages from the page cache, and refilling the
+     * cache costs more than keeping to either write method.
      */
     static final long LONGEST_PAUSE_BYTES = 32L << 30;
 

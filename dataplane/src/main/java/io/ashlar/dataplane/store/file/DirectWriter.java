@@ -12,12 +12,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to a file with asynchronous direct I/O. A failed write is retried through the page cache,
- * which then reports a full or broken disk. One thread writes; any thread may wait for completion.
+ * Appends to a file with asynchronous direct I/O. A failed direct write is repeated as a buffered
+ * write, which reports the error if the disk is full or broken. One thread writes; any thread may
+ * wait for completion.
  *
  * <p>The kernel keeps direct and buffered I/O coherent: it writes back the range's cached pages
- * first, and invalidates them before and after the write. While a write is in flight, its range
- * must not be read, and the file must not be written in any other way.
+ * first, and invalidates them before and after the write. While a direct write is in flight,
+ * callers must not read its range, and must not write to the file except through this class.
  */
 final class DirectWriter implements AutoCloseable {
 

@@ -21,7 +21,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The files of a device in a directory. A lock on the file {@code lock} is held while it is open.
+ * Gives access to the files of a device in a directory. While the device is open, this class holds
+ * a lock on the file {@code lock} in that directory.
  */
 public final class DirectoryFiles implements DeviceFiles {
 
@@ -163,7 +164,10 @@ public final class DirectoryFiles implements DeviceFiles {
         return directory.toString();
     }
 
-    /** Also closes every opened file, because the caller cannot after a partly failed open. */
+    /**
+     * Releases the lock, and closes every file that was opened. The caller could not close them all
+     * if opening the device failed halfway.
+     */
     @Override
     public void close() throws IOException {
         for (DeviceFile file : opened) {

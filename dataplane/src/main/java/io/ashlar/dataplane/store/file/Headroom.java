@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reserves space on btrfs in a file that is allocated but never written. On btrfs every overwrite
- * needs new space, so preallocating the device's own files does not protect them from a full file
- * system. When a write fails, a piece of this file is freed and the write is retried (protocol.md,
+ * Reserves space on btrfs, in a file that is allocated but never written. On btrfs every overwrite
+ * needs new space, so even a write into preallocated space can fail when the file system is full.
+ * When a write fails, a piece of the reserve file is freed and the write is retried (protocol.md,
  * P8). Thread-safe.
  */
 final class Headroom {
@@ -24,7 +24,10 @@ final class Headroom {
     /** Btrfs frees only entire extents, so each piece is allocated separately. */
     private static final long PIECE_BYTES = 8 << 20;
 
-    /** The extra free space needed for a refill, so that it does not take back a released piece. */
+    /**
+     * The extra free space that the file system must have before the reserve is refilled. Without
+     * it, a refill would immediately take back the piece that was just freed.
+     */
     private static final long SLACK_BYTES = 4 * PIECE_BYTES;
 
     private static final long BTRFS = 0x9123683EL;

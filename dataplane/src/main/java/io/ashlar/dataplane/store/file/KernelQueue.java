@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits direct writes with Linux native AIO. Unlike io_uring, AIO is allowed in containers.
- * Killing the process does not cancel its writes: the kernel completes them before the process
- * exits.
+ * Submits direct writes with Linux native AIO. AIO is used because containers allow it, whereas
+ * they often forbid io_uring. Killing the process does not cancel its writes: the kernel completes
+ * them before the process exits.
  */
 final class KernelQueue implements WriteQueue {
     private static final Logger LOG = LoggerFactory.getLogger(KernelQueue.class);

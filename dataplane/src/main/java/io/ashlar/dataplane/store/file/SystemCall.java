@@ -13,9 +13,10 @@ import java.lang.invoke.MethodHandle;
 import java.util.Locale;
 
 /**
- * The C library functions that devices use. On x86-64 and AArch64, each takes up to six integer or
- * pointer arguments in the same registers and ignores the rest, so one method handle can call them
- * all. Linking a handle per signature took a tenth of a server's start-up time. Thread-safe.
+ * The C library functions that devices call. All of them are called through one method handle with
+ * six integer arguments, because linking a handle for each signature took a tenth of a server's
+ * start-up time. This works on x86-64 and AArch64, where the first six integer or pointer arguments
+ * are passed in registers, and a function ignores the registers that it does not use. Thread-safe.
  */
 enum SystemCall {
     OPEN,

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * An asynchronous writer. A write may still be in flight when the call returns, and it completes
- * even if the process is killed. Reads of the file see it, and the next sync covers it or fails.
+ * Writes to a file asynchronously. A write may still be in flight when the call returns, but it
+ * completes even if the process is killed. Later reads of the file return the written data. The
+ * next sync either makes the write durable or fails.
  *
- * <p>The buffer of a write must not change until it has been {@linkplain #reclaim reclaimed}.
+ * <p>The caller must not modify the buffer of a write until {@link #reclaim} has returned for that
+ * buffer.
  */
 public interface WriteBehind {
 

@@ -7,6 +7,6 @@ import io.ashlar.common.id.MirrorId;
  *
  * @param mirror the mirror that holds the block
  * @param block the block number in the extent
- * @param seq the seq of the change that the block should hold
+ * @param seq the sequence number of the change whose data the block should hold
  */
 public record BadBlock(MirrorId mirror, long block, long seq) {}

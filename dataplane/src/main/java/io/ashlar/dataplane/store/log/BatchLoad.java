@@ -5,13 +5,13 @@ import io.ashlar.dataplane.journal.JournalRecord;
 import io.ashlar.dataplane.store.StoreRequest;
 
 /**
- * A summary of the requests queued for a device's next turn, used to predict whether the turn is
- * short.
+ * A summary of the requests that are queued for a device. It is used to predict whether the next
+ * batch is short enough to run on the submitting event loop instead of the device thread.
  *
- * @param writes the number of client writes
- * @param blocks the number of blocks that they write
- * @param syncs whether there is a sync
- * @param others whether there is any other request
+ * @param writes the number of queued client writes
+ * @param blocks the total number of blocks in those writes
+ * @param syncs whether a sync is queued
+ * @param others whether any request other than a client write or a sync is queued
  */
 record BatchLoad(int writes, long blocks, boolean syncs, boolean others) {
     static final BatchLoad NONE = new BatchLoad(0, 0, false, false);

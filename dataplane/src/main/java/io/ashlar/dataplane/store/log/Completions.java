@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Batches replies, and delivers each batch to its executor as one task. An event loop that was
- * woken for each reply would send one packet per reply, and would compete with the device thread
- * for the CPU.
+ * Collects a device's replies, and delivers all replies for the same executor as one task. Without
+ * this batching, an event loop would be woken for each reply, would send one packet per reply, and
+ * would compete with the device thread for the CPU.
  */
 final class Completions {
 

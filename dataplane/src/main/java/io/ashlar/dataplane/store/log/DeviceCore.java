@@ -53,9 +53,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logic of a device, without threads. {@link #submit} processes requests in order, and {@link
- * #flush} writes their records and replies. All calls, including I/O task completions, must come
- * from one thread at a time.
+ * Implements the request processing of a device. It starts no threads itself; {@code DeviceThread}
+ * drives it. {@link #submit} processes requests in order, and {@link #flush} writes their records
+ * to the log and sends the replies. All calls, including I/O task completions, must come from one
+ * thread at a time.
  *
  * <p>After a write or sync fails, the device stays failed. All waiting and later requests get that
  * error.
@@ -516,7 +517,11 @@ final class DeviceCore {
         return false;
     }
 
-    /** Also refuses stale blocks: they may lack old versions even if their current one is valid. */
+    /**
+     * Returns whether the mirror can serve this range of a snapshot, and sends an error reply if it
+     * cannot. Blocks that a resync has yet to copy are refused, because they may lack old versions
+     * even if their current version is valid.
+     */
     private boolean hasSnapshot(
             MirrorState mirror, Cut cut, BlockRange range, Consumer<StoreAnswer> reply) {
         if (present(mirror)
@@ -562,7 +567,7 @@ final class DeviceCore {
     }
 
     /**
-     * Does one step of all background work, and starts a sync if one is due. Follows {@link
+     * Does one step of all background work, and starts a sync if one is due. Call this after {@link
      * #flush}.
      */
     void runBackgroundStep() {

@@ -9,10 +9,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A device's inputs from its environment. Tests supply fixed values to make runs repeatable.
+ * The values that a device takes from its environment. Tests supply fixed values to make runs
+ * repeatable.
  *
- * @param cacheIdentity the identity of the current page cache
- * @param salts the source of random segment salts
+ * @param cacheIdentity the identity of the current page cache, which changes at a reboot or remount
+ * @param salts the source of the random number (salt) that marks the records of each segment
  */
 record DeviceEnvironment(PageCacheIdentity cacheIdentity, LongSupplier salts) {
     private static final Logger LOG = LoggerFactory.getLogger(DeviceEnvironment.class);

@@ -37,8 +37,9 @@ public final class DeviceFormat {
     static final int UNIT = 512;
 
     /**
-     * The target number of segments. With fewer, a nearly full device cannot clean several segments
-     * per checkpoint, and storing the maps costs as much space as cleaning gains.
+     * The target number of segments. With fewer segments, a nearly full device cannot
+     * garbage-collect several segments per checkpoint. Each checkpoint would then use as much space
+     * for the block maps as garbage collection frees.
      */
     private static final int WANTED_SEGMENTS = 256;
 
@@ -65,7 +66,10 @@ public final class DeviceFormat {
                     DeviceFormat.REPLACES,
                     "lost+found");
 
-    /** A marker file. The operator wants this directory used in place of a missing device. */
+    /**
+     * The name of a marker file, which shows that the operator wants this directory used in place
+     * of a missing device.
+     */
     private static final String REPLACES = "replaces-missing-device";
 
     private DeviceFormat() {}
@@ -148,7 +152,10 @@ public final class DeviceFormat {
         }
     }
 
-    /** A device with an empty log and no intact superblock has never held data. */
+    /**
+     * Returns whether the files can be formatted. That is the case if the log is empty and there is
+     * no intact superblock, because such a device has never held data.
+     */
     static boolean isVacant(DeviceFiles files) throws IOException {
         Optional<DeviceFile> log = files.open(LogFile.NAME);
         if (log.isPresent() && log.get().size() > 0) {
@@ -193,7 +200,10 @@ public final class DeviceFormat {
         }
     }
 
-    /** Only warns, because a thinly provisioned disk may grow in time. */
+    /**
+     * Logs a warning if the capacity exceeds the free space. This is not an error, because a thinly
+     * provisioned disk may grow before the space is needed.
+     */
     private static void warnIfOvercommitted(long free, Path directory, ByteSize capacity) {
         if (capacity.bytes() > free) {
             LOG.warn(

@@ -170,8 +170,8 @@ public final class DeviceInspector implements AutoCloseable {
     }
 
     /**
-     * Returns the names of the twin files with a damaged or outdated copy. A server repairs them
-     * when it opens the device.
+     * Returns the names of the files that are stored in two copies, of which one is damaged or
+     * outdated. A server repairs these files when it opens the device.
      */
     public List<String> damagedCopies() {
         List<String> damaged = new ArrayList<>();
@@ -272,9 +272,9 @@ public final class DeviceInspector implements AutoCloseable {
     /**
      * Like {@link #export}, but exports selected blocks of a snapshot.
      *
-     * @param cut a snapshot point of the mirror, which must have no stale blocks
-     * @param wanted the blocks to export; on return it holds those that were not written before the
-     *     snapshot
+     * @param cut one of the mirror's snapshot points; the mirror must have no stale blocks
+     * @param wanted the blocks to export; on return, the set holds only the blocks that had never
+     *     been written when the snapshot was taken
      */
     public List<BadBlock> exportAsOf(
             MirrorId id,

@@ -9,15 +9,15 @@ import java.util.List;
  * The result of inspecting a device offline.
  *
  * @param device the device's id
- * @param cluster the cluster that it belongs to
- * @param capacityBytes the maximum size of its log
- * @param freeBytes the total size of its free segments
- * @param nextRecord the number that follows the log's last record
- * @param syncedThrough the highest record number that is recorded as synced
- * @param clean whether it was closed cleanly
- * @param bootId the boot id of the machine that last opened it, or empty
+ * @param cluster the cluster that the device belongs to
+ * @param capacityBytes the maximum size of the log
+ * @param freeBytes the total size of the log's free segments
+ * @param nextRecord the number of the log's last record plus 1
+ * @param syncedThrough the number of the last log record that is known to have been synced
+ * @param clean whether the device was closed cleanly
+ * @param bootId the boot id of the machine that last opened the device, or empty
  * @param failed whether a write or sync had failed
- * @param mirrors its mirrors, in order of id
+ * @param mirrors the device's mirrors, in order of id
  */
 public record DeviceReport(
         DeviceId device,
@@ -39,11 +39,11 @@ public record DeviceReport(
     /**
      * The block counts of one mirror.
      *
-     * @param mirror its label, persistent state, last change and stale blocks
-     * @param dataBlocks blocks with data
-     * @param zeroBlocks allocated blocks of zeros
-     * @param lostBlocks blocks that are known to be damaged
-     * @param oldBlocks old versions with data that only snapshots need
+     * @param mirror the mirror's label, persistent state, last change and stale blocks
+     * @param dataBlocks the number of blocks with data
+     * @param zeroBlocks the number of allocated blocks of zeros
+     * @param lostBlocks the number of blocks that are known to be damaged
+     * @param oldBlocks the number of old block versions with data, which only snapshots need
      */
     public record MirrorCount(
             StoredMirror mirror,

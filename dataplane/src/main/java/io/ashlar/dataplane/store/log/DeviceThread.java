@@ -24,13 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link DeviceCore} on threads: the device thread, which owns the state, a sync thread, and
- * a pool of read threads. Short reads bypass them if possible ({@link FastPathReads}).
+ * Provides the threads that run a {@link DeviceCore}: the device thread, which owns the device's
+ * state, a sync thread, and a pool of read threads. Short reads bypass these threads if possible
+ * ({@link FastPathReads}).
  *
- * <p>In each turn the device thread drains a bounded batch of requests, processes them and flushes
- * once, so writes are coalesced under load. While it is parked, a {@link Lender} may run a short
- * turn in its place. Elsewhere in the store, "device thread" means the thread that runs the current
- * turn.
+ * <p>The device thread works in turns. In each turn it takes a bounded batch of requests, processes
+ * them and writes the log once, so writes are coalesced under load. While the device thread is
+ * idle, a submitting event loop may run a short turn itself (see {@link Lender}). Elsewhere in the
+ * store, "device thread" therefore means whichever thread runs the current turn.
  */
 final class DeviceThread implements IoTaskRunner, AutoCloseable {
 
@@ -39,7 +40,10 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     private static final long TICK_NANOS = 1_000_000_000;
     private static final long POLL_NANOS = 20_000_000;
 
-    /** Longer than a read from the page cache, and shorter than a read from any disk. */
+    /**
+     * Reads that take less than this on average run inline. It is longer than a read from the page
+     * cache, and shorter than a read from any disk.
+     */
     private static final long QUICK_READ_NANOS = 12_000;
 
     /** An upper bound for writing a few blocks to the page cache. */
@@ -48,7 +52,10 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     /** The additional time allowed per block. */
     private static final long BLOCK_NANOS = 3_000;
 
-    /** The longest average sync that may run inline and block other requests. */
+    /**
+     * Syncs may run inline, where they block other requests, only if their average duration is
+     * below this limit.
+     */
     private static final long QUICK_SYNC_NANOS = 1_000_000;
 
     /** Work for the device thread. */
@@ -81,7 +88,10 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     /** The thread that holds this lock owns the device's state. */
     private final ReentrantLock owner = new ReentrantLock();
 
-    /** Only a hint. After a lost update, one turn may run on the less suitable thread. */
+    /**
+     * A summary of the queued requests. It is only a hint, so updates may race: after a lost
+     * update, one turn may run on the less suitable thread.
+     */
     private volatile BatchLoad load = BatchLoad.NONE;
 
     private boolean ownerHasTime;
@@ -170,7 +180,10 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
         }
     }
 
-    /** Like {@link #wake}, but runs the turn on the lender if it is expected to be short. */
+    /**
+     * Like {@link #wake}, but processes the queued requests on the caller's thread if they are
+     * expected to be quick.
+     */
     void borrowOrWake(Lender lender) {
         if (tasks.isEmpty()) {
             return;
@@ -299,7 +312,8 @@ final class DeviceThread implements IoTaskRunner, AutoCloseable {
     }
 
     /**
-     * Runs the read inline if reads are fast or nothing else waits, because a handoff costs more.
+     * Runs a read. It runs inline if recent reads were fast or no other request is waiting, because
+     * handing it to a read thread would then cost more than it saves.
      */
     @Override
     public void read(IoTask ioTask) {

@@ -9,7 +9,8 @@ import io.ashlar.common.metrics.Latency;
  * @param liveBytes the bytes of block data that mirrors hold
  * @param roomBytes the free space for new block data
  * @param logBytes the bytes written to the log
- * @param cleanedBytes the part of {@code logBytes} that garbage collection moved
+ * @param cleanedBytes the bytes that garbage collection rewrote, which are included in {@code
+ *     logBytes}
  * @param syncs the distribution of sync latencies
  */
 public record DeviceUse(

@@ -5,14 +5,15 @@ import io.ashlar.common.block.Blocks;
 /**
  * The limits and settings of an open device.
  *
- * @param batchBytes the size of the write buffer, and so of the largest batch
- * @param dirtyBytes the unsynced bytes after which a sync starts without a request; this bounds the
- *     duration of a sync
- * @param checkpointBytes the log bytes between checkpoints; this bounds the replay at recovery
- * @param aheadBytes the zeros written ahead of small synced appends into space that was never
- *     written, or 0 to write only records
- * @param mapPages the number of block map pages in off-heap memory, each 4 KiB for 1 MiB of blocks;
- *     when all are dirty, writes wait for a checkpoint
+ * @param batchBytes the size of the write buffer, which is also the size of the largest batch
+ * @param dirtyBytes the number of unsynced bytes at which the device starts a sync on its own; this
+ *     bounds the duration of a sync
+ * @param checkpointBytes the number of log bytes between checkpoints; this bounds the replay at
+ *     recovery
+ * @param aheadBytes the number of zero bytes to write ahead of the log's end in file space that was
+ *     never written, which speeds up small syncs; 0 disables this
+ * @param mapPages the number of block map pages to cache in off-heap memory. Each takes 4 KiB and
+ *     describes 1 MiB of data. When all are dirty, writes wait for a checkpoint
  * @param readThreads the number of threads for concurrent reads
  * @param directWrites whether large batches may bypass the page cache with direct I/O
  */

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Scans the log in write order during recovery, from a position to the first invalid record.
- * Anything beyond that record was either never synced or is damaged. The recorded sync numbers
- * distinguish the two cases.
+ * Scans the log in write order during recovery, from a given position to the first invalid record.
+ * The log ends there either because the later records were never synced, or because it is damaged.
+ * To let recovery tell these cases apart, the scan also finds the highest record number that is
+ * known to have been synced.
  */
 final class LogScan {
 
@@ -35,12 +36,13 @@ final class LogScan {
     private long endsAt;
 
     /**
-     * Reads the segment headers. It skips segments that the checkpoint uses and that were closed
-     * before it: they cannot have changed, and each read takes milliseconds on a large disk.
+     * Reads the segment headers. It skips the segments that the checkpoint lists as used and that
+     * were already full before the checkpoint. Their headers cannot have changed, and each read
+     * takes milliseconds on a large disk.
      *
-     * @param segments the segments as of the checkpoint
-     * @param from the checkpoint's position
-     * @param synced the highest record number that other files record as durable
+     * @param segments the segment usage table as of the checkpoint
+     * @param from the checkpoint's position in the log
+     * @param synced the highest record number that the device's other files show to be durable
      */
     LogScan(Superblock superblock, DeviceFile log, Segments segments, LogPosition from, long synced)
             throws IOException {

@@ -33,12 +33,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a device: validates its files, replays the log from the last checkpoint, and marks the
- * mirrors as suspect if writes may have been lost. Runs on the opening thread.
+ * Opens a device: validates its files, and replays the log from the last checkpoint. If writes may
+ * have been lost, it marks all mirrors as suspect, so that coordinators do not rely on their
+ * unflushed data. Runs on the thread that opens the device.
  */
 final class Recovery {
 
-    /** With fewer free segments than this, the last segment is continued if that is safe. */
+    /**
+     * With fewer free segments than this, new records are appended to the last used segment instead
+     * of a new one, if that is safe.
+     */
     private static final int MIN_FREE_SEGMENTS = 8;
 
     /** How many records ahead replay prefetches map pages. */
@@ -64,13 +68,13 @@ final class Recovery {
     record Opened(Device device, LogPosition end, long resumeAt) {}
 
     /**
-     * The result of replaying a device.
+     * The result of replaying a device's log.
      *
      * @param device the device, with its mirrors in memory
-     * @param table the device table as it was found
-     * @param end the end of the log
-     * @param synced the highest record number that is recorded as synced
-     * @param queued the last record that was submitted with direct I/O
+     * @param table the device table as it was found on disk
+     * @param end the position at which the log ends
+     * @param synced the number of the last log record that is known to have been synced
+     * @param queued the marker of the last record that was submitted with direct I/O
      * @param scan the scan that read the log
      */
     record Found(
@@ -135,17 +139,21 @@ final class Recovery {
     }
 
     /**
-     * Chooses where to append. Normally that is a new segment, so that discarded records behind the
-     * end can never reappear. But a full device whose process is killed repeatedly would then run
-     * out of segments. So the last segment is continued if few are free, no write was lost, and
-     * nothing follows the end.
+     * Returns the log offset at which to append, or 0 to start a new segment. Normally a new
+     * segment is started, so that discarded records beyond the end of the log can never reappear.
+     * But a full device whose process is killed repeatedly would then run out of segments. The last
+     * segment is therefore continued if few segments are free, no write was lost, and no remains of
+     * records follow the end of the log.
      */
     private long resumeAt(Found found) throws IOException {
         boolean orderly = !found.mayLackWrites(device.cacheIdentity);
         return orderly && shortOfSegments() ? found.scan.resumeOffset() : 0;
     }
 
-    /** Also true if the file system has no space for the next few segments. */
+    /**
+     * Returns whether the log has few free segments, or the file system has no space for the next
+     * few segments.
+     */
     private boolean shortOfSegments() throws IOException {
         Segments segments = device.segments;
         int used = segments.usedUpTo();
@@ -271,9 +279,9 @@ final class Recovery {
     }
 
     /**
-     * Applies each record some time after it was read. After a power loss no map page is cached,
-     * and each record may need a different one. The delay lets the disk fetch many pages in
-     * parallel.
+     * Replays the log with a delay of 128 records, and meanwhile prefetches the block map pages
+     * that those records change. After a power loss no map page is cached, and each record may need
+     * a different one. Prefetching lets the disk read many pages in parallel.
      */
     private final class PrefetchingReplay implements LogScan.Visitor {
 
@@ -311,9 +319,10 @@ final class Recovery {
     }
 
     /**
-     * Marks all mirrors as suspect if the device may have lost writes (protocol.md, P5). The marks
-     * and the new page cache identity are written in one table update, so a crash before it leaves
-     * the evidence in place.
+     * Marks all mirrors as suspect if the device may have lost writes (protocol.md, P5). The
+     * suspect flags and the new page cache identity are written in the same update of the device
+     * table. If the process crashes before that update, the old identity remains, and the next
+     * recovery detects the possible loss again.
      */
     private void recordOutcome(Found found) throws IOException {
         if (found.lostSyncedRecords()) {
@@ -349,8 +358,8 @@ final class Recovery {
     }
 
     /**
-     * Records a failed sync in the table. The kernel reports it only once, so the next open would
-     * miss it.
+     * Syncs the log, and records a failure in the device table. The kernel reports a failed sync
+     * only once, so the next open would otherwise not learn of it.
      */
     private void syncLog() throws IOException {
         try {

@@ -5,12 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The 16-byte description of one block version in the body of a COPY or RELOCATE record.
+ * The 16-byte description of one block version, in the body of a log record that a resync (COPY) or
+ * garbage collection (RELOCATE) wrote.
  *
- * @param index the block's index in its page
- * @param kind {@link #HOLE}, {@link #DATA}, {@link #ZERO} or {@link #LOST}
- * @param checksum the CRC32C of the data, or 0 without data
- * @param seq the seq of the change that wrote this version
+ * @param index the block's index in its page of 256 blocks
+ * @param kind the kind of content: {@link #HOLE}, {@link #DATA}, {@link #ZERO} or {@link #LOST}
+ * @param checksum the CRC32C of the data, or 0 if the version has no data
+ * @param seq the sequence number of the change that wrote this version
  */
 public record BlockEntry(int index, byte kind, int checksum, long seq) {
 

@@ -14,13 +14,15 @@ import java.util.Optional;
 
 /**
  * The device table, which records how the device was shut down, and each mirror's label and
- * persistent state. It is replaced atomically. It is stored outside the log, so that log damage
- * cannot roll back an accepted epoch, and so that a full device can still update it.
+ * persistent state. The table is replaced atomically. It is stored outside the log, so that damage
+ * to the log cannot make a mirror forget an epoch that it has accepted, and so that a full device
+ * can still update the table.
  *
- * @param cacheIdentity the page cache that was in use when the device was last opened
+ * @param cacheIdentity the identity of the page cache at the time the device was last opened
  * @param clean whether the device was closed cleanly
- * @param syncFailed whether a write or sync has failed since the mirrors were last marked suspect
- * @param end after a clean shutdown, the number that follows the last record
+ * @param syncFailed whether a write or sync has failed, and recovery has not yet marked the mirrors
+ *     as suspect for it
+ * @param end the number of the log's last record plus 1; valid only after a clean shutdown
  * @param rows one row per mirror
  */
 public record DeviceTable(
@@ -34,15 +36,17 @@ public record DeviceTable(
     public static final int MAGIC = 0x54485341; // "ASHT"
 
     /**
-     * Has the same layout as version 1, but signals that the log may hold newer record types. It is
-     * written before the first such record, so older software refuses the device instead of
-     * truncating the log there.
+     * The format version of a device without snapshots. The table has the same layout as in version
+     * 1, but the log may hold newer record types. This version is written before the first such
+     * record, so that older software refuses the device instead of truncating the log at that
+     * record.
      */
     public static final int VERSION = 2;
 
     /**
-     * Has the same layout, and is written before the first snapshot record. A device that never had
-     * a snapshot remains usable by software without snapshots.
+     * The format version that is written before the first snapshot record. The table's layout is
+     * unchanged. A device that never had a snapshot keeps the lower version, and so remains usable
+     * by releases without snapshots.
      */
     public static final int SNAPSHOTS = 3;
 

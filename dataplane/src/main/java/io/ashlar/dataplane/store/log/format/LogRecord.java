@@ -9,16 +9,29 @@ import java.util.stream.IntStream;
 /**
  * The logical content of a log record, without its frame and payload.
  *
+ * <p>The meaning of {@code first} depends on the record type:
+ *
+ * <ul>
+ *   <li>Records for a range of blocks (WRITE, ZERO, REPAIR): the first block number.
+ *   <li>Records for one page of 256 blocks (COPY, RELOCATE) or for its block map page (MAP_PAGE,
+ *       MAP_CHANGES): the page number.
+ *   <li>A part of a block map's index (MAP_INDEX): the part number.
+ *   <li>A snapshot point (CUT): the snapshot id.
+ *   <li>A change that garbage collection has moved (TAIL): the same value as in the original
+ *       record.
+ * </ul>
+ *
  * @param type the record type
- * @param trim whether a ZERO record, or its TAIL copy, leaves a hole
+ * @param trim whether the zeroed blocks become a hole; used by ZERO records and their moved copies
  * @param owner the mirror that the record belongs to
- * @param position the change's position, the start position for RESYNC, or {@code START} if unused
- * @param first the first block; the page for COPY, RELOCATE, MAP_PAGE and MAP_CHANGES; the part for
- *     MAP_INDEX; the snapshot id for CUT and for a TAIL without blocks
+ * @param position the position of the change, or the start position of a resync; {@code START} if
+ *     the record type has no position
+ * @param first the block, page, index part or snapshot that the record refers to, as listed above
  * @param blocks the number of blocks or entries
- * @param floor the highest seq known to be on all required mirrors
- * @param layer for map records, the map's layer (see {@code SnapshotVersions}); for CUT and RESYNC,
- *     the number of map pages reserved for old versions
+ * @param floor the highest sequence number known to be on every mirror that must acknowledge writes
+ * @param layer in a record that stores part of a block map, the layer of that map (see {@code
+ *     SnapshotVersions}). Snapshot points and resync starts use this field for the number of map
+ *     pages to reserve for old block versions
  * @param body the type-specific fields, little-endian
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The root of a checkpoint: the state of all mirrors at one log position. The block maps and their
- * indexes are stored in the log, and the root locates the indexes.
+ * The root of a checkpoint, which holds the state of all mirrors at one log position. The block
+ * maps and their indexes are too large for the root. They are stored in the log, and the root holds
+ * the log offsets of the indexes.
  *
- * @param position the position at which replay starts
- * @param segments the segments in use when the checkpoint finished
- * @param mirrors the mirrors that existed at the position, and dropped mirrors whose blocks were
- *     not yet reclaimed
+ * @param position the log position at which recovery starts to replay
+ * @param segments the segments that were in use when the checkpoint finished
+ * @param mirrors the mirrors that existed at the checkpoint's position, and deleted mirrors whose
+ *     blocks were not yet reclaimed
  */
 public record MapRoot(LogPosition position, List<SegmentUse> segments, List<MirrorImage> mirrors) {
 
@@ -31,21 +32,23 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     public static final MapRoot EMPTY = new MapRoot(LogPosition.START, List.of(), List.of());
 
     /**
-     * A segment in use.
+     * The usage of one log segment at a checkpoint.
      *
-     * @param live the number of its blocks that maps point to, as of the checkpoint position
-     * @param maps the bytes of map pages and index parts in it
+     * @param live the number of blocks in the segment that block maps point to, as of the
+     *     checkpoint's position
+     * @param maps the number of bytes in the segment that hold map pages and index parts
      */
     public record SegmentUse(int index, long generation, long salt, int live, int maps) {}
 
     /**
-     * The location of one part of a map's index.
+     * The location in the log of one part of a block map's index. Each part locates up to 128 map
+     * pages, and is stored in two identical copies.
      *
-     * @param number the part's number
-     * @param pages the number of pages that it lists
-     * @param at its offset in the log, or 0 if it was never stored
-     * @param checksum the CRC32C of one copy
-     * @param newest an upper bound for the seqs in its pages
+     * @param number the part's number within the index
+     * @param pages the number of map pages that the part lists
+     * @param at the part's offset in the log, or 0 if it was never stored
+     * @param checksum the CRC32C of one copy of the part
+     * @param newest an upper bound for the sequence numbers in the listed map pages
      */
     public record IndexPart(int number, int pages, long at, int checksum, long newest) {
 
@@ -60,13 +63,16 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     /**
      * A mirror's state at the checkpoint.
      *
-     * @param birth distinguishes the mirror from others with the same id; see {@link Owner}
-     * @param stale the stale blocks, encoded by {@link StaleBody}
-     * @param tailFirst the seq of the first change in {@code tail}
-     * @param tail the entries of the mirror's {@code TailIndex}
-     * @param versions its snapshots and layers of old versions
-     * @param index all parts of the index of its current map
-     * @param pages the map pages, in a root of version 1 only
+     * @param birth the number that distinguishes the mirror from earlier ones with the same id; see
+     *     {@link Owner}
+     * @param stale the blocks that a resync has yet to copy, encoded by {@link StaleBody}
+     * @param tailFirst the sequence number of the first change in {@code tail}
+     * @param tail the log locations of the mirror's recent changes, as entries of its {@code
+     *     TailIndex}
+     * @param versions the mirror's snapshots, and the maps of the old block versions that they need
+     * @param index the locations of all parts of the index of the mirror's current block map
+     * @param pages the locations of the map pages; used only in a root of format version 1, which
+     *     has no index
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record MirrorImage(
@@ -113,11 +119,12 @@ public record MapRoot(LogPosition position, List<SegmentUse> segments, List<Mirr
     }
 
     /**
-     * The stored form of a mirror's {@code SnapshotVersions}.
+     * The stored form of a mirror's snapshots and of the maps of its old block versions (see {@code
+     * SnapshotVersions}).
      *
      * @param needsPrune whether there may be old versions that no snapshot needs
      * @param reservedPages the number of map pages reserved for future old versions
-     * @param layers the index parts of each layer
+     * @param layers for each map of old versions, the locations of its index parts
      */
     public record SnapshotsImage(
             List<Cut> cuts, boolean needsPrune, int reservedPages, List<List<IndexPart>> layers) {

@@ -15,7 +15,8 @@ import java.util.List;
 /**
  * A mirror's row in the device table.
  *
- * @param birth see {@link Owner}
+ * @param birth the number that distinguishes the mirror from earlier ones with the same id; see
+ *     {@link Owner}
  */
 public record MirrorRow(MirrorId id, MirrorLabel label, Standing standing, long birth) {
 

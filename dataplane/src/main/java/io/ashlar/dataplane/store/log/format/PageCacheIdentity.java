@@ -11,13 +11,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Identifies the page cache that holds a device's unsynced writes. If the identity has changed
- * after an unclean shutdown, those writes may be lost. The page cache is lost at a reboot, and when
- * a file system that shut down after an error is unmounted.
+ * after an unclean shutdown, those writes may be lost. The page cache is lost at a reboot, and also
+ * when a file system that has shut down after an error is unmounted.
  *
  * @param bootId the kernel's boot id, or empty if unknown
- * @param mount identifies the file system's current activation and the log file, or is empty if the
- *     file system does not expose it. Bind mounts do not change it, because a restarted container
- *     has new mounts but the same page cache
+ * @param mount a value that changes when the file system is unmounted and mounted again, or when
+ *     the log file is replaced with a copy; empty if the file system provides no such value. Bind
+ *     mounts deliberately do not change it, because a restarted container has new mounts but the
+ *     same page cache
  */
 public record PageCacheIdentity(String bootId, String mount) {
 
@@ -37,9 +38,10 @@ public record PageCacheIdentity(String bootId, String mount) {
     }
 
     /**
-     * Returns the inode and birth time of the device's log. They differ in a copy of a running
-     * device, which lacks later writes. If the file system records no birth time, Java returns the
-     * modification time instead, so only the inode is used.
+     * Returns the inode number and creation time of the device's log file. These values reveal a
+     * copy that was made of a running device, and that therefore lacks the later writes. If the
+     * file system records no creation time, Java returns the modification time instead, so only the
+     * inode number is used in that case.
      */
     static String logFile(Path directory) throws IOException {
         Path log = directory.resolve(LogFile.NAME);
@@ -86,8 +88,8 @@ public record PageCacheIdentity(String bootId, String mount) {
     }
 
     /**
-     * Btrfs files report no real block device. Finds it in the mount table, and matches it against
-     * {@code /sys/fs/btrfs/UUID/devices}.
+     * Returns the mount identity on btrfs, whose files do not report a real block device. It finds
+     * the block device in the mount table, and looks for it in {@code /sys/fs/btrfs/UUID/devices}.
      */
     private static String mountOfBtrfs(Path directory) {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(FILE_SYSTEMS.resolve("btrfs"))) {

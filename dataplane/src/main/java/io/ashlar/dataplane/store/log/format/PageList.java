@@ -6,8 +6,9 @@ import java.util.AbstractList;
 import java.util.RandomAccess;
 
 /**
- * The list of map pages in a root of version 1. It is a view of the 16-byte entries, because a
- * large device has too many pages for one object each.
+ * The locations of a mirror's block map pages, as listed in a checkpoint root of format version 1.
+ * The list decodes its 16-byte entries on access, because a large device has too many pages to
+ * allocate an object for each.
  */
 public final class PageList extends AbstractList<PageList.Page> implements RandomAccess {
 

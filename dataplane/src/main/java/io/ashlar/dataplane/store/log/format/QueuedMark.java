@@ -7,12 +7,14 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Records the last log record that was submitted with direct I/O. The kernel reports a failed
- * direct write only to the submitting process. If that process is killed first, this mark lets
- * recovery detect the missing records (protocol.md, P5). The mark follows the {@link SyncedMark} in
- * its file, and only needs to last as long as the page cache.
+ * A marker on disk that holds the number of the last log record submitted with direct I/O. The
+ * kernel reports a failed direct write only to the submitting process. If that process is killed
+ * before it sees the error, this marker lets recovery detect the missing records (protocol.md, P5).
  *
- * @param through the record's number, or 0 if none is known
+ * <p>The marker is stored after the {@link SyncedMark}, in the same file. It need not be synced,
+ * because recovery assumes lost writes anyway if the page cache was lost.
+ *
+ * @param through the number of the last submitted record, or 0 if none is known
  */
 public record QueuedMark(long through) {
 

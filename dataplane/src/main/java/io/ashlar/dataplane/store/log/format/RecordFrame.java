@@ -11,14 +11,16 @@ import java.util.zip.CRC32C;
  * payload, and zeros up to {@code recordBytes}. The header's checksum covers the header and the
  * body. The body holds the checksums of the payload.
  *
- * @param record the logical record; its body is empty until {@link #withBody}
- * @param salt the segment's salt, which distinguishes the record from leftovers of an earlier use
- * @param number the record's sequence number on the device
+ * @param record the logical record; its body is empty until {@link #withBody} supplies it
+ * @param salt the segment's random number, which distinguishes the record from records left over
+ *     from an earlier use of the segment
+ * @param number the record's number in the device's log
  * @param synced the highest record number that was durable when this record was appended
  * @param bodyBytes the length of the body
- * @param payloadBytes the length of the payload, in whole blocks except for map records
+ * @param payloadBytes the length of the payload in bytes; it is a multiple of the block size,
+ *     except in records that store parts of a block map
  * @param recordBytes the total length, including padding
- * @param checksum the CRC32C of the header, with this field zero, and the body
+ * @param checksum the CRC32C of the header and the body, computed with this field set to zero
  */
 public record RecordFrame(
         LogRecord record,

@@ -23,7 +23,8 @@ public enum RecordType {
     /** A full map page, written by a checkpoint. The body has its CRC32C. */
     MAP_PAGE(7),
     /**
-     * A change above the floor, moved by the cleaner. Body and payload are those of the original.
+     * A recent change that the cleaner has moved intact, because a takeover may still need to
+     * replay it. Body and payload are those of the original record.
      */
     TAIL(8),
     /** The delta of a map page since its last full copy. The body has its CRC32C. */

@@ -7,17 +7,18 @@ import java.nio.ByteOrder;
 import java.util.Optional;
 
 /**
- * The header at the start of a segment. It is rewritten each time the segment is reused.
+ * The header at the start of a log segment. It is rewritten each time the segment is reused.
  *
  * @param device the device's id
  * @param index the segment's index in the log file
- * @param generation a device-wide counter of segment uses, starting at 1
- * @param previous the generation of the preceding segment in the log, or 0 for the first
- * @param previousEnd the record number at which the preceding segment ends; any later records in it
- *     are invalid
+ * @param generation the unique number of this use of the segment; it comes from a device-wide
+ *     counter that starts at 1
+ * @param previous the generation of the preceding segment in the log, or 0 for the first segment
+ * @param previousEnd the number of the last valid record in the preceding segment plus 1; any later
+ *     records in that segment are invalid
  * @param salt a random number that every record in the segment repeats
- * @param firstNumber the number of the first record; it exceeds {@code previousEnd} only after
- *     damaged records were discarded
+ * @param firstNumber the number of the segment's first record; it exceeds {@code previousEnd} only
+ *     after damaged records were discarded
  * @param synced the highest record number that was durable when the segment was started
  */
 public record SegmentHeader(

@@ -4,7 +4,10 @@ import io.ashlar.common.block.BlockSet;
 import io.ashlar.common.block.Blocks;
 import java.nio.ByteBuffer;
 
-/** Encodes a set of blocks. Each page takes 40 bytes: its index (u32), zero (u32) and 256 bits. */
+/**
+ * Encodes the set of blocks that a resync has yet to copy. Each page of 256 blocks takes 40 bytes:
+ * its index (u32), a zero (u32), and a bitmap with one bit per block.
+ */
 public final class StaleBody {
 
     private static final int WORDS = Blocks.PER_PAGE / Long.SIZE;

@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
  * A device's identity and geometry. It is written once, when the device is formatted.
  *
  * @param device the device's id
- * @param cluster the cluster that it belongs to
+ * @param cluster the cluster that the device belongs to
  * @param capacity the maximum size of the log in bytes, a multiple of {@code segmentBytes}
- * @param segmentBytes the size of a segment
- * @param unit the sector size that the disk writes atomically; batches start on a multiple of it,
- *     so that a synced sector is never rewritten
+ * @param segmentBytes the size of a log segment
+ * @param unit the sector size that the disk writes atomically; every batch of records starts on a
+ *     sector boundary, so that a synced sector is never rewritten
  */
 public record Superblock(
         DeviceId device, ClusterId cluster, long capacity, int segmentBytes, int unit) {

@@ -7,11 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Records how far the log has been synced. It is written after each sync, but is not synced itself.
- * A lost or torn mark is safe, because it only understates what is durable.
+ * A marker on disk that shows how far the log has been synced. It is written after each sync, but
+ * is not synced itself. Losing or tearing the marker is safe, because recovery then only
+ * underestimates how much of the log was durable.
  *
  * @param through the number of the last synced record, or 0 if unknown
- * @param logBytes the length of the log file at that sync
+ * @param logBytes the length of the log file at the time of the sync
  */
 public record SyncedMark(long through, long logBytes) {
 

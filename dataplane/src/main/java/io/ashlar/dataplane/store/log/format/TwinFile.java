@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A small value that is stored in two files, {@code NAME-a} and {@code NAME-b}, and replaced
- * atomically.
+ * Stores a small value in two files, {@code NAME-a} and {@code NAME-b}, and replaces it atomically.
  *
- * <p>A replacement writes and syncs one copy, and then the other. A crash therefore always leaves
- * an intact copy, old or new, and of two intact copies the higher generation wins. Normally a is
- * written first. If a crash left a as the only newest copy, b is written first. A copy that is
- * damaged later is repaired from the other.
+ * <p>A replacement increments a generation number, writes and syncs one copy, and then writes and
+ * syncs the other. A crash therefore always leaves an intact copy, old or new. If both copies are
+ * intact, the one with the higher generation is used. Normally {@code NAME-a} is written first. But
+ * if a crash left the newest value only in {@code NAME-a}, then {@code NAME-b} is written first, so
+ * that the only current copy is never overwritten. A copy that is damaged later is repaired from
+ * the other.
  */
 public final class TwinFile implements AutoCloseable {
 

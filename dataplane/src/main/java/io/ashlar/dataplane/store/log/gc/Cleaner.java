@@ -26,14 +26,22 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
- * The log's garbage collector. It appends the live data of a victim segment to the log again, and
- * the next checkpoint frees the segment. It works record by record on the device thread, between
- * requests.
+ * The log's garbage collector. It picks a segment (the victim) and appends that segment's live data
+ * to the log again, so that the next checkpoint can free the segment. It works record by record on
+ * the device thread, between requests.
  *
- * <p>Live data consists of the blocks that a map points to, the complete records of changes above a
- * mirror's floor, and stored map pages. Victims are chosen by the cost-benefit policy of Rosenblum
- * and Ousterhout, The Design and Implementation of a Log-Structured File System, section 3.5: the
- * space gained, times the age, divided by the bytes moved.
+ * <p>Live data consists of:
+ *
+ * <ul>
+ *   <li>the blocks that a block map points to;
+ *   <li>the complete records of recent changes that a takeover may still need, which are those
+ *       above the mirror's floor;
+ *   <li>the stored pages of the block maps.
+ * </ul>
+ *
+ * <p>Victims are chosen by the cost-benefit policy of Rosenblum and Ousterhout, The Design and
+ * Implementation of a Log-Structured File System, section 3.5: the space gained, times the age,
+ * divided by the bytes moved.
  */
 public final class Cleaner {
 
@@ -158,8 +166,8 @@ public final class Cleaner {
             Victim v = victim.get();
             Optional<RecordFrame> frame = v.reader.record(v.at);
             if (frame.isEmpty()) {
-                // End of the segment, or a damaged record. Live data behind damage stays where it
-                // is, and keeps the segment in use.
+                // This is the end of the segment, or a damaged record. Live data after a damaged
+                // record stays where it is, and keeps the segment in use.
                 device.segments.cleaned(v.segment, v.generation);
                 victim = Optional.empty();
                 return;
@@ -267,9 +275,9 @@ public final class Cleaner {
     }
 
     /**
-     * Moves the live blocks among {@code blocks[from..to)}, which belong to one page. The record is
-     * split if it does not fit into the current segment. Otherwise long records could waste as much
-     * of a small segment as cleaning gains.
+     * Moves the live blocks among {@code blocks[from..to)}, which belong to one page. If the new
+     * record does not fit into the rest of the current segment, it is split in two. Without
+     * splitting, the unused ends of small segments could waste as much space as cleaning frees.
      */
     private long movePage(
             MirrorState mirror, int pageIndex, long[] blocks, int from, int to, long payloadAt)

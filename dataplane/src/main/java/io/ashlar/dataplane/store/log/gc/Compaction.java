@@ -8,9 +8,10 @@ import java.util.OptionalInt;
 import java.util.function.IntSupplier;
 
 /**
- * Moves live data to the front of the log file, so that {@link LogShrinker} can truncate it. It
- * runs on the device thread while there are no client requests. A run has a bounded number of
- * rounds, so it always terminates.
+ * Moves live data into the first segments of the log file (the front), so that {@link LogShrinker}
+ * can truncate the file. It runs on the device thread while there are no client requests. Each run
+ * is limited to a number of rounds that is proportional to the log's length, so it always
+ * terminates.
  */
 public final class Compaction {
 
@@ -19,15 +20,22 @@ public final class Compaction {
 
     private static final int STEPS_PER_SECOND = 256;
 
-    /** A segment may be cleaned twice, each time with a checkpoint and a move of the log tail. */
+    /**
+     * The rounds allowed per segment. A segment may be cleaned twice, and each time may also take
+     * one round for a checkpoint and one for moving the end of the log.
+     */
     private static final int ROUNDS_PER_SEGMENT = 6;
 
     /**
-     * The front is twice the size of the live data, so some of its segments are below this limit.
+     * The highest utilization of a segment that is cleaned to make room in the front. The front is
+     * twice the size of the live data, so some of its segments are always below this limit.
      */
     private static final double MAX_FRONT_UTILIZATION = 0.6;
 
-    /** The live data of one segment may span two destination segments. */
+    /**
+     * The number of free segments needed in the front before a segment is moved there, because its
+     * live data may span two destination segments.
+     */
     private static final int FREE_IN_FRONT = 2;
 
     private static final int EMPTIED_PER_CHECKPOINT = 8;
@@ -76,9 +84,9 @@ public final class Compaction {
     }
 
     /**
-     * Does one step. No checkpoint may be running.
+     * Does one step of compaction. No checkpoint may be running.
      *
-     * @param freeable supplies the number of segments that a checkpoint would free
+     * @param freeable the supplier of the number of segments that a checkpoint would free
      * @return whether the caller should start a checkpoint
      */
     boolean step(IntSupplier freeable) throws IOException {

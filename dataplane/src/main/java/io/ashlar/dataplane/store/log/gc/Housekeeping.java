@@ -11,9 +11,10 @@ import io.ashlar.dataplane.store.log.write.SpacePolicy;
 import java.io.IOException;
 
 /**
- * Schedules checkpoints, garbage collection, and the reclaiming of dropped mirrors and deleted
- * snapshots. It does one step on the device thread after each batch of requests. The cleaner runs
- * only when free segments are short, or for compaction.
+ * Schedules a device's background work: checkpoints, garbage collection, and freeing the space of
+ * deleted mirrors and snapshots. It does one step on the device thread after each batch of
+ * requests. Garbage collection runs only when few segments are free, or to compact the log before
+ * the file is truncated.
  */
 public final class Housekeeping {
 
@@ -28,7 +29,7 @@ public final class Housekeeping {
     /** Fuller segments are not cleaned, because that would cost more than it gains. */
     private static final double MAX_UTILIZATION = 0.85;
 
-    /** The limit while requests wait for space. */
+    /** The highest utilization of a segment that is cleaned while requests wait for space. */
     private static final double MAX_UTILIZATION_WHEN_BLOCKED = 0.97;
 
     /** An early checkpoint comes after at least an eighth of the normal interval. */
@@ -90,8 +91,9 @@ public final class Housekeeping {
     }
 
     /**
-     * Detects a livelock. A change above the floor is moved as a whole record, and a long one
-     * wastes as much of a small segment after the move as before.
+     * Returns whether cleaning has stopped gaining space, which would be a livelock. This can
+     * happen because a change above the floor is moved as one whole record. If segments are small,
+     * a long record leaves as much of its new segment unused as it did of the old one.
      */
     private boolean cleaningIsFutile() {
         return picked >= (long) MAX_PASSES * device.segments.count();
@@ -169,7 +171,7 @@ public final class Housekeeping {
     }
 
     /**
-     * Does one step.
+     * Does one step of background work.
      *
      * @param written the bytes written to the log since the previous step
      * @param needed whether requests are waiting for space
@@ -196,10 +198,11 @@ public final class Housekeeping {
     }
 
     /**
-     * Returns whether an early checkpoint would free a segment cheaply. That segment's pages are
-     * still in the page cache, and overwriting them costs a third as much as allocating new pages.
-     * Map pages in the segment do not prevent this: they describe nearby blocks, and move when
-     * those are overwritten.
+     * Returns whether an early checkpoint would free a segment at little cost. Reusing a segment
+     * soon pays off, because its file pages are still in the page cache, and overwriting them costs
+     * a third as much as allocating new ones. Block map pages that are stored in the segment do not
+     * keep it in use for long: they describe nearby blocks, and are stored anew when those blocks
+     * are overwritten.
      */
     private boolean recycles() {
         long cost = (long) device.cache.dirty() * Blocks.SIZE;

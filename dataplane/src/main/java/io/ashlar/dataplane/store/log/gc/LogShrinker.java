@@ -10,9 +10,10 @@ import io.ashlar.dataplane.store.log.write.SpaceReservation;
 import java.io.IOException;
 
 /**
- * Returns unused space to the file system by truncating the log, after it has been too long for two
- * minutes. The preallocated segments stay, so a file system that fills up meanwhile cannot fail a
- * write (protocol.md, P8). Runs on the device thread.
+ * Returns unused space to the file system by truncating the log file, once the file has been longer
+ * than necessary for two minutes. The segments that are preallocated for future writes are kept, so
+ * that no write fails if other users then fill the file system (protocol.md, P8). Runs on the
+ * device thread.
  */
 public final class LogShrinker {
 
@@ -38,8 +39,8 @@ public final class LogShrinker {
     private int seconds;
 
     /**
-     * How far beyond the front the last compaction left data. That alone does not start another
-     * run.
+     * The number of segments by which the used part of the log still exceeded its target size after
+     * the last compaction. This remainder alone does not start another compaction.
      */
     private int stuck;
 
@@ -99,8 +100,9 @@ public final class LogShrinker {
     }
 
     /**
-     * Durably lowers the length in the synced mark first, and then truncates the log. No sync may
-     * be in flight, because it would write the old length into the mark again.
+     * Truncates the log. It first durably lowers the log length in the synced mark, because
+     * recovery refuses a log that is shorter than that length. No sync may be in flight, because it
+     * would write the old length into the mark again.
      */
     private void truncateTo(int count) throws IOException {
         long bytes = device.segments.start(count);

@@ -1,9 +1,9 @@
 /**
  * Garbage collection of the log. {@link Cleaner} copies the live data out of a segment, and a later
- * checkpoint frees the segment. {@link Housekeeping} decides when both run. {@link Compaction} and
- * {@link LogShrinker} return unused space to the file system.
+ * checkpoint frees the segment. {@link Housekeeping} decides when the cleaner and checkpoints run.
+ * {@link Compaction} and {@link LogShrinker} return unused space to the file system.
  *
- * <p>All of it runs on the device thread, in small steps between batches of requests.
+ * <p>All of this work runs on the device thread, in small steps between batches of requests.
  */
 @Internal
 @NullMarked

@@ -14,8 +14,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of blocks from the log. It captures their offsets and checksums from the map, then reads
- * and verifies them, possibly on another thread. The caller must pin the segments, or check
+ * One read of blocks from the log. It first copies the blocks' offsets and checksums from the block
+ * map, and then reads and verifies the blocks, possibly on another thread. Garbage collection may
+ * reuse a segment between these two steps, so the caller must either pin the segments, or check
  * afterwards that they were not reused.
  */
 public final class BlockRead {
@@ -37,7 +38,10 @@ public final class BlockRead {
         this.bad = new boolean[count];
     }
 
-    /** Makes block {@code i} of this read the version at {@code index} in {@code page}. */
+    /**
+     * Selects the data for block {@code i} of this read: the block version that entry {@code index}
+     * of {@code page} describes.
+     */
     public void add(int i, MapPage page, int index) {
         seqs[i] = page.seq(index);
         byte kind = page.kind(index);
@@ -104,9 +108,10 @@ public final class BlockRead {
     }
 
     /**
-     * Verifies before copying, while the data is in the CPU cache. A read with a single run uses
-     * {@code Arrays.copyOf}, which avoids zeroing the new array. Both save a significant part of
-     * the cost of a cached read.
+     * Returns a sink that verifies blocks and copies them into the result. It verifies before
+     * copying, while the data is in the CPU cache. If the whole read is contiguous, it uses {@code
+     * Arrays.copyOf}, which avoids zeroing the new array. Each of these two measures saves a
+     * significant part of the cost of a cached read.
      */
     private CachedBytes.Sink sink(int first, int count) {
         return found -> {

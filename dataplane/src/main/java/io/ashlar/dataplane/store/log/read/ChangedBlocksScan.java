@@ -9,8 +9,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Lists the blocks of a mirror whose seq is above a given one. Changes appended during the scan may
- * or may not be included; the coordinator forwards those to the resync target anyway.
+ * Lists the blocks of a mirror that changed after a given sequence number, so that a resync can
+ * copy them. Changes appended during the scan may or may not be included. That is harmless, because
+ * the coordinator sends those changes to the resync target directly.
  */
 public final class ChangedBlocksScan implements IncrementalJobs.Job {
 

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the fast-path reads that missed the page cache.
+ * Runs the reads that {@code FastPathReads} could not serve from the page cache.
  *
  * <p>One thread, the leader, starts readahead for all queued reads and then waits for them in turn.
- * That keeps many reads in flight without waking a thread for each. Before it blocks, it answers
- * all reads that have completed.
+ * That keeps many reads in flight without waking a thread for each. Before the leader blocks, it
+ * answers all reads that have completed.
  *
  * <p>A watchdog thread starts a new leader if one read stalls while others wait. A sector that the
  * disk keeps retrying therefore delays other reads only briefly.

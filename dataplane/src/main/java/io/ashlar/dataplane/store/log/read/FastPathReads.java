@@ -22,30 +22,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves short reads without the device thread. The submitting thread looks up the blocks and
- * answers from the page cache, or hands the read to {@link DiskReads} on a miss. It never blocks on
- * the disk or the device thread. In any doubtful case, the read falls back to the device thread.
+ * answers from the page cache, or hands the read to {@link DiskReads} on a miss. The submitting
+ * thread never waits for the disk or for the device thread. If any check below fails, the read is
+ * repeated on the device thread.
  *
- * <p>A read returns the data that the map pointed to at some moment between request and reply, for
- * these reasons:
+ * <p>A read returns the data that the block map pointed to at some moment between request and
+ * reply, for these reasons:
  *
  * <ol>
- *   <li>It overtakes no earlier change. {@link PendingChanges} counts changes to the same pages or
- *       the entire mirror, including creation and deletion, until they are answered. By then they
- *       are in the map and the file. Reads may overtake other reads, syncs and the remaining
- *       requests.
- *   <li>Its view of the map is consistent, because {@link MapSeqLock} validates it.
- *   <li>The data is in the file. {@code LogTail.maybeUnwritten} is checked after the lookup. It
- *       becomes true before a map points to an offset, and false after the write. This covers
- *       blocks that the cleaner is moving.
+ *   <li>The read overtakes no earlier change. {@link PendingChanges} counts the unanswered changes
+ *       to the same pages or to the entire mirror, including its creation and deletion, and the
+ *       read proceeds only if there are none. An answered change is in the map and in the file. A
+ *       read may overtake other reads, syncs and all other requests.
+ *   <li>The read sees a consistent map, because {@link MapSeqLock} validates the lookup.
+ *   <li>The data has been written to the file. After the lookup, the read checks {@code
+ *       LogTail.maybeUnwritten}, which becomes true for an offset before a map points to it, and
+ *       false after the write. This check matters for blocks that garbage collection is moving.
  *   <li>The data has not been overwritten. A reused segment gets a new generation before its first
- *       write, and the generation is compared again after the read. Reads therefore need not pin
- *       segments, and never delay the cleaner.
+ *       write, and the read compares the generation before and after reading. Reads therefore need
+ *       not pin segments, and never delay garbage collection.
  *   <li>The device had not failed when the lookup began, and stays open until the read ends.
  *       Closing first refuses new reads, and then waits for all readers and disk reads.
  * </ol>
  *
  * <p>This argument does not rely on checksums, but they are still verified (protocol.md, P10). The
- * device thread handles mismatches and lost blocks.
+ * device thread handles checksum mismatches and lost blocks.
  */
 public final class FastPathReads implements AutoCloseable {
 

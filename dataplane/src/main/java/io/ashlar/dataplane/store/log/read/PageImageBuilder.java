@@ -12,12 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Builds a {@link PageImage} for a resync. It looks up the block versions on the device thread. The
- * image takes as many of the requested blocks as fit into 256 versions with data, but at least one
- * block.
+ * Builds a {@link PageImage}, the copy of one page of a mirror that a resync sends. It looks up the
+ * block versions on the device thread. The image includes the requested blocks in order, each with
+ * all its needed versions, until it would exceed 256 versions with data. It always includes at
+ * least one block.
  *
- * <p>An unreadable old version is included as lost, because the current version is still worth
- * copying.
+ * <p>An unreadable old version does not fail the request. It is marked as lost in the image,
+ * because the block's current version is still worth copying.
  */
 final class PageImageBuilder {
 
@@ -30,8 +31,8 @@ final class PageImageBuilder {
     /**
      * One version of a block, as found in a map page.
      *
-     * @param old whether only snapshots need it
-     * @param read its index in the {@link BlockRead}, or {@link #NOT_READ}
+     * @param old whether this is an old version, which only snapshots need
+     * @param read the version's index in the {@link BlockRead}, or {@link #NOT_READ}
      */
     private record Version(int index, MapPage from, byte kind, long seq, boolean old, int read) {}
 

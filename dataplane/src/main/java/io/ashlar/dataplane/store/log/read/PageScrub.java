@@ -20,14 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scrubs one page of a mirror in all its maps. It reads the blocks, the stored map pages and the
- * index part from the disk, bypassing the page cache.
+ * Scrubs one page (256 blocks) of a mirror, including the old block versions that snapshots need.
+ * It verifies the blocks, the stored map pages that describe them, and the index parts that locate
+ * those map pages. It reads from the disk and bypasses the page cache.
  *
- * <p>Damaged current blocks are reported in the reply. A damaged map page or index part is
- * rewritten from memory by the next checkpoint. A damaged old version is only logged, and its
- * readers fall back to another mirror.
+ * <ul>
+ *   <li>Damage to the current version of a block is reported in the reply.
+ *   <li>A damaged map page or index part is rewritten from memory by the next checkpoint.
+ *   <li>Damage to an old version is only logged. A client that reads it is served by another
+ *       mirror.
+ * </ul>
  *
- * <p>The task is created and completed on the device thread. The log tail must be flushed first.
+ * <p>The task is created and completed on the device thread. The caller must first write all
+ * buffered log records to the file.
  */
 final class PageScrub implements IoTask {
 
@@ -39,7 +44,10 @@ final class PageScrub implements IoTask {
     private final Consumer<StoreAnswer> reply;
     private final ByteSource disk;
 
-    /** One element per map: the head, then the layers of old versions. */
+    /**
+     * One element per block map: first the map of current versions, then the layers of old
+     * versions.
+     */
     private final List<Stored> stored;
 
     /** The blocks, stored map page and index part to verify for one map. */

@@ -17,8 +17,9 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * The general read path. It looks up blocks on the device thread, pins their segments, and reads
- * them in an {@link IoTask}.
+ * Serves the block reads that do not take the fast path. It looks up the blocks on the device
+ * thread, pins their segments so that they are not reused, and reads the blocks in an {@link
+ * IoTask}.
  */
 public final class Reads {
 

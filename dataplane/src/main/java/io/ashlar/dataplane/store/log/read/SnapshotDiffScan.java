@@ -13,9 +13,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Returns the status of the blocks in a snapshot that changed after a given seq, for incremental
- * backups and diffs. It reads only map pages, and uses the index to skip pages without a newer
- * change.
+ * Finds the blocks whose version in a snapshot is newer than a given sequence number, and returns
+ * their block status. Incremental backups and diffs use it. It reads only block map pages, and uses
+ * the map's index to skip the pages without a newer change.
  */
 public final class SnapshotDiffScan implements IncrementalJobs.Job {
 
@@ -32,8 +32,8 @@ public final class SnapshotDiffScan implements IncrementalJobs.Job {
     /**
      * Creates a scan of a range that lies within the mirror.
      *
-     * @param hasSnapshot checks that the mirror still has the snapshot, and sends the error reply
-     *     if not
+     * @param hasSnapshot a check that the mirror still has the snapshot; it sends the error reply
+     *     itself if it returns false
      */
     public SnapshotDiffScan(
             MirrorState mirror,

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads a mirror's recent changes in their original form, to roll another mirror forward in a
- * takeover. Runs on the device thread.
+ * Reads a mirror's recent changes in their original form. During a takeover, the new coordinator
+ * replays them on mirrors that are behind. Runs on the device thread.
  */
 public final class TailReads {
 

@@ -19,20 +19,25 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps each block of a mirror to its log offset, checksum and seq.
+ * Maps each block of a mirror to its log offset, its checksum, and the sequence number (seq) of the
+ * change that wrote it.
  *
- * <p>Pages that were never written take no memory. Pages that a checkpoint has stored are loaded on
- * demand, and can be evicted while they are clean. Only the device thread may use a map, except for
- * {@link #peek}.
+ * <p>The map is divided into pages of 256 blocks. A page whose blocks were never written takes no
+ * memory. Pages that a checkpoint has stored are loaded on demand, and can be evicted while they
+ * are clean. Only the device thread may use a map, except for {@link #peek}.
  */
 public final class BlockMap {
 
     /**
-     * A page with more changed blocks is stored in full instead of as a delta, which loads faster.
+     * The most changed blocks that are stored as a delta. A page with more is stored in full,
+     * because one full copy loads faster than a copy and a delta.
      */
     private static final int MAX_DELTA_BLOCKS = 32;
 
-    /** The same limit for a page without a full copy, where the delta is the only read. */
+    /**
+     * The most blocks that are stored as a delta if the page has no full copy. This limit is
+     * higher, because loading such a page takes only one read.
+     */
     private static final int MAX_BLOCKS_WITHOUT_BASE = 128;
 
     /** How many pages ahead a scan prefetches. */
@@ -57,8 +62,10 @@ public final class BlockMap {
     /**
      * Creates a map in which every block is a hole.
      *
-     * @param layer 0 for the current versions; see {@link SnapshotVersions}
-     * @param highestSeq returns an upper bound for a block's seq, used when its map page is damaged
+     * @param layer 0 for the map of current versions, or the number of a layer of old versions; see
+     *     {@link SnapshotVersions}
+     * @param highestSeq a function that returns an upper bound for a block's seq; it is used when
+     *     the block's map page is damaged
      */
     public BlockMap(
             Owner owner,
@@ -336,7 +343,10 @@ public final class BlockMap {
         return next;
     }
 
-    /** The index knows a page's highest seq, unless the page is dirty. */
+    /**
+     * Returns whether a page may hold a seq above {@code after}. The index records each page's
+     * highest seq, but is out of date for a dirty page.
+     */
     private boolean mayHold(int number, long after) {
         MapPage page = pages.get(number);
         return (page != null && page.dirty()) || index.mayHold(number, after);
@@ -352,7 +362,10 @@ public final class BlockMap {
                 : index.mayHold(number, after);
     }
 
-    /** Limits the pages and disk reads in one step of a scan, during which other requests wait. */
+    /**
+     * Limits the number of pages and disk reads in one step of a scan, because other requests wait
+     * while the step runs.
+     */
     private final class Step {
 
         private final long fetches = cache.fetches() + MAX_FETCHES;

@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files and in-memory state of an open device. The device thread owns it. {@code FastPathReads}
- * explains which parts other threads read, and why that is safe.
+ * The files and in-memory state of an open device. The device thread owns this object. {@code
+ * FastPathReads} explains which parts other threads read, and why that is safe.
  */
 public final class Device implements AutoCloseable {
 

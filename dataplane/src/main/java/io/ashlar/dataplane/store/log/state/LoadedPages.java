@@ -4,8 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sparse array of the map pages that are in memory. It allocates only the parts in use, because a
- * layer of old versions may have one page out of millions.
+ * A sparse array of the block map pages that are in memory. It is allocated in chunks, and only
+ * where pages are loaded, because a map of old block versions may use only one page out of
+ * millions.
  */
 final class LoadedPages {
 

@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Locates the pages of a block map in the log.
  *
- * <p>A large device has millions of pages, too many to list in the checkpoint root. The index is
- * therefore stored in the log too, in parts of 128 pages, and the root lists the parts. A part is
- * stored when it has changed. It is loaded on first use and then stays in off-heap memory, which
- * takes 32 MiB per TiB ever written.
+ * <p>A large device has millions of map pages, too many to list in the checkpoint root. The index
+ * is therefore stored in the log too, in parts that each cover 128 map pages, and the root lists
+ * the parts. A checkpoint stores the parts that have changed. A part is loaded on first use and
+ * then stays in off-heap memory, which takes 32 MiB for each TiB of blocks that were ever written.
  *
- * <p>Each part is stored twice, because one flipped bit would otherwise lose 128 MiB of blocks. The
- * copies are adjacent, so an unreadable sector can still destroy both.
+ * <p>Each part is stored twice, because one flipped bit would otherwise make 128 MiB of blocks
+ * unreachable. The two copies are adjacent, so an unreadable sector can still destroy both.
  */
 public final class MapIndex {
 

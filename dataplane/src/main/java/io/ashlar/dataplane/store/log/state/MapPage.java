@@ -13,18 +13,25 @@ import java.nio.ByteOrder;
  * One page of a block map. It describes 256 blocks with 16 bytes each, in the same layout in memory
  * and on disk.
  *
- * <p>The first word holds the kind (2 bits), the high 18 bits of the seq, and the log offset in
- * units of 8 bytes (44 bits). The second holds the low 32 bits of the seq and the block's CRC32C.
- * This limits a device to 128 TiB and an extent to 2^50 changes.
+ * <p>A block's entry consists of two 64-bit words:
  *
- * <p>In memory, a bitmap follows that marks the blocks changed since the page was last stored in
- * full. If they are few, a checkpoint stores only that delta ({@link #changes}).
+ * <ul>
+ *   <li>The first holds the block's kind (2 bits), the high 18 bits of its sequence number (seq),
+ *       and its log offset in units of 8 bytes (44 bits).
+ *   <li>The second holds the low 32 bits of the seq, and the block's CRC32C.
+ * </ul>
+ *
+ * <p>These field widths limit a device to 128 TiB, and an extent to 2^50 changes.
+ *
+ * <p>In memory, the entries are followed by a bitmap of the blocks that changed since the page was
+ * last stored in full. If few blocks have changed, a checkpoint stores only their entries, as a
+ * delta ({@link #changes}).
  */
 public final class MapPage {
 
     /**
-     * The checksum value of a block that was lost with its map page. Its seq is only an upper
-     * bound.
+     * The value in the checksum field that marks a block as lost because its map page was damaged.
+     * The seq of such a block is only an upper bound.
      */
     public static final int UNSURE = 1;
 
@@ -150,7 +157,10 @@ public final class MapPage {
         whole = true;
     }
 
-    /** In the current map, returns the layer that received the last old version from this page. */
+    /**
+     * Returns the layer to which an old version from this page was last moved. Used only for pages
+     * of the current map.
+     */
     int layer() {
         return layer;
     }

@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The off-heap memory for a device's block map pages. Above its limit, it evicts clean pages in the
- * order in which they were loaded. Dirty pages cannot be evicted: a checkpoint is due when they
- * exceed half the limit, and writes wait when they exceed all of it. Runs on the device thread.
+ * Caches a device's block map pages in off-heap memory. When it holds more pages than its limit, it
+ * evicts clean pages in the order in which they were loaded. Dirty pages cannot be evicted until a
+ * checkpoint has stored them. A checkpoint is therefore due when the dirty pages exceed half the
+ * limit, and writes wait when the dirty pages exceed the whole limit. Runs on the device thread.
  */
 public final class MapPageCache implements AutoCloseable {
 
@@ -21,7 +22,8 @@ public final class MapPageCache implements AutoCloseable {
     private final PageSlab slab = new PageSlab(MapPage.MEMORY);
 
     /**
-     * A separate slab, so that a racing reader of an evicted page still finds valid map entries.
+     * The memory for index parts. It is separate from the memory for map pages, so that a reader
+     * that races with the eviction of a page never interprets index data as map entries.
      */
     private final PageSlab index = new PageSlab(Blocks.SIZE);
 
@@ -47,7 +49,7 @@ public final class MapPageCache implements AutoCloseable {
         return page;
     }
 
-    /** Returns the memory for reuse. */
+    /** Frees the memory for reuse. */
     void release(MapPage page) {
         dirty -= page.dirty() ? 1 : 0;
         page.dirty(false);
@@ -59,7 +61,7 @@ public final class MapPageCache implements AutoCloseable {
         return index.take();
     }
 
-    /** Returns the memory for reuse. */
+    /** Frees the memory for reuse. */
     void releaseIndex(MemorySegment entries) {
         index.release(entries);
     }

@@ -14,8 +14,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * The in-memory state of one mirror: its row in the device table, and the result of replaying its
- * records.
+ * The in-memory state of one mirror: its row in the device table, and everything that replaying its
+ * log records yields, such as its block map, snapshots and newest position.
  */
 public final class MirrorState {
 

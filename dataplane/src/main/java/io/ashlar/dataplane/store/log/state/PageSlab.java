@@ -5,9 +5,9 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayDeque;
 
 /**
- * A slab allocator for map pages and index parts. The memory is off-heap, so the garbage collector
- * never copies it. Chunks are kept until the device is closed; {@link MapPageCache} enforces the
- * limit.
+ * A slab allocator for block map pages and index parts. The memory is off-heap, so the JVM's
+ * garbage collector never copies it. Memory is not returned to the system until the device is
+ * closed. {@link MapPageCache} limits how much is allocated.
  */
 final class PageSlab implements AutoCloseable {
 
@@ -33,7 +33,7 @@ final class PageSlab implements AutoCloseable {
         return free.remove().fill((byte) 0);
     }
 
-    /** Returns a page for reuse. */
+    /** Frees a page for reuse. */
     void release(MemorySegment page) {
         free.add(page);
     }

@@ -7,7 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link PendingChanges} of every mirror on a device. Thread-safe. */
+/**
+ * Holds a {@link PendingChanges} for each mirror on a device. Reads that bypass the device thread
+ * use it to find their mirror, and to check for changes in flight. Thread-safe.
+ */
 public final class PendingByMirror {
 
     /**

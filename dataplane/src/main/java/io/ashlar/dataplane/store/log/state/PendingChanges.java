@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which pages of a mirror have changes in flight, so that a fast-path read cannot overtake
- * an earlier write. It also publishes the mirror's state to such readers. Thread-safe.
+ * Tracks which pages of a mirror have changes in flight, so that a read that bypasses the device
+ * thread (a fast-path read) cannot overtake an earlier write. It also gives such reads a safely
+ * published reference to the mirror's state. Thread-safe.
  */
 public final class PendingChanges {
 
@@ -74,8 +75,9 @@ public final class PendingChanges {
     }
 
     /**
-     * Decrements before replying, so that the receiver can read the change on the fast path at
-     * once.
+     * Increments a range of counters, and returns a reply that decrements them. The decrement comes
+     * before the reply is delivered, so that the receiver can immediately read the changed blocks
+     * on the fast path.
      */
     private Consumer<StoreAnswer> counted(int from, int to, Consumer<StoreAnswer> reply) {
         add(from, to, 1);

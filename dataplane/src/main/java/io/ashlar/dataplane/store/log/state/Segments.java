@@ -233,9 +233,9 @@ public final class Segments {
     }
 
     /**
-     * Called once a root is durable. Frees the segments before its position that it does not need.
-     * The current maps must not decide this, because a crash can still lose the records that
-     * emptied a segment since.
+     * Frees the segments that precede a checkpoint's position and that its root does not need. Call
+     * this once the root is durable. The decision is based on the root and not on the current maps:
+     * a segment may have been emptied since the checkpoint by records that a crash can still lose.
      */
     public void checkpointed(MapRoot root) {
         Arrays.fill(held, 0);

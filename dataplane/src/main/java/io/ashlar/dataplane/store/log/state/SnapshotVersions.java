@@ -19,14 +19,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of a mirror, and the old block versions that only they need. A version is a block's
- * entry in a map. A snapshot sees the version with the highest seq up to its snapshot point.
+ * Holds the snapshots of a mirror, and the old block versions that only those snapshots need. A
+ * version is a block's entry in a block map, and has the sequence number (seq) of the change that
+ * wrote it. For each block, a snapshot sees the version with the highest seq that does not exceed
+ * the seq of the snapshot point.
  *
- * <p>Current versions are in the mirror's own map, the head. Old versions are in layers, which are
- * block maps too. When a change replaces a version that a snapshot may need, that version moves to
- * a layer without an entry for the block. So exactly one map points to each live block in the log,
- * and the number of layers is the highest number of old versions of any block. Layers are sparse,
- * and their order has no meaning. Runs on the device thread.
+ * <p>Current versions are in the mirror's own block map, called the head. Old versions are in
+ * additional, sparse block maps, called layers. When a change replaces a version that a snapshot
+ * may need, that version moves to any layer that has no entry for the block yet. Layers therefore
+ * do not correspond to snapshots, and their order has no meaning. The mirror needs as many layers
+ * as the largest number of old versions of any one block. Exactly one map points to each live block
+ * in the log.
+ *
+ * <p>Runs on the device thread.
  */
 public final class SnapshotVersions {
 
@@ -69,7 +74,10 @@ public final class SnapshotVersions {
     /** The current prune pass visits the pages with a change above this seq. */
     private long passAfter = NO_PAGE;
 
-    /** The same bound for the next pass, which covers snapshots deleted during the current one. */
+    /**
+     * The value of {@code passAfter} for the next prune pass, which covers the snapshots that are
+     * deleted during the current pass.
+     */
     private long nextPassAfter = NO_PAGE;
 
     SnapshotVersions(Device device, BlockMap head) {
@@ -153,7 +161,8 @@ public final class SnapshotVersions {
     }
 
     /**
-     * Adds an old version from a resync copy, if needed. Its successor has the seq {@code until}.
+     * Adds an old version that a resync has copied, if a snapshot needs it. {@code until} is the
+     * seq of the version that replaced it.
      */
     public void copy(long block, BlockEntry entry, long at, long until) {
         boolean unsure = entry.kind() == BlockEntry.LOST && entry.checksum() == MapPage.UNSURE;
@@ -297,9 +306,10 @@ public final class SnapshotVersions {
     }
 
     /**
-     * Returns the pages in {@code old} that hold a needed version of a block, oldest first. Of the
-     * versions with an unknown seq, only the one with the highest bound is included, at the front;
-     * it subsumes the others.
+     * Returns the pages in {@code old} that hold a version of a block that a snapshot needs, oldest
+     * first. If several needed versions have an unknown seq, only the one with the highest upper
+     * bound is included, as the first element, because its range of possible seqs covers the
+     * others.
      */
     public List<MapPage> needed(List<MapPage> old, int number, int index) {
         List<MapPage> needed = new ArrayList<>();
@@ -457,11 +467,11 @@ public final class SnapshotVersions {
     // ---- pruning ----
 
     /**
-     * Schedules a prune pass for the snapshots that are not in {@code kept}. Any version that they
-     * needed was replaced after their snapshot point, so the pass visits only pages with a later
-     * change. For the oldest snapshot that is nearly every page, so all are visited, which also
-     * frees pages that a resync emptied. Skipping a page can delay freeing space, but never loses a
-     * version.
+     * Schedules a prune pass, which frees the old versions of the snapshots that are not in {@code
+     * kept}. Every old version that such a snapshot needed was replaced after its snapshot point,
+     * so the pass visits only pages with a later change. If the oldest snapshot was deleted, nearly
+     * every page qualifies. The pass then visits all pages, and so also frees the pages that a
+     * resync has emptied. Skipping a page can delay freeing space, but never loses a version.
      */
     private void schedulePrune(List<Cut> kept) {
         Set<Cut> staying = new HashSet<>(kept);
@@ -472,7 +482,11 @@ public final class SnapshotVersions {
                 .ifPresent(seq -> schedulePrune(seq == snapshotSeqs[0] ? EVERY_PAGE : seq));
     }
 
-    /** A running pass is not restarted, because with frequent deletions it would never finish. */
+    /**
+     * Schedules pruning of the pages with a change above this seq. If a pass is running, the
+     * request goes to the next pass, because a pass that was restarted at each deletion might never
+     * finish.
+     */
     private void schedulePrune(long after) {
         if (pruneCursor == 0) {
             passAfter = Math.min(passAfter, after);
@@ -484,9 +498,9 @@ public final class SnapshotVersions {
 
     /**
      * Frees the versions that no snapshot needs, in about {@code count} pages. Returns whether the
-     * pass has finished; a further pass queues behind the device's other mirrors. Do not call this
-     * while a checkpoint is storing maps: pruning writes no log record, so a checkpoint must not
-     * capture part of a step.
+     * current pass has finished. If another pass is needed, it runs after those of the device's
+     * other mirrors. Do not call this while a checkpoint is storing maps: pruning writes no log
+     * record, so recovery could not complete a step that the checkpoint had captured only in part.
      */
     public boolean prune(int count) {
         int left = count;

@@ -10,14 +10,15 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * The location of a map page in the log: its last full copy, and the delta since then.
+ * The location of a block map page in the log. A stored page consists of its last full copy, and a
+ * delta with the entries that have changed since that copy.
  *
  * @param at the offset of the full copy; 0 if the page is lost, or consists of a delta alone
  * @param checksum the CRC32C of the full copy
  * @param changesAt the offset of the delta, or 0 if there is none
  * @param changed the number of blocks in the delta
  * @param changesChecksum the CRC32C of the delta
- * @param newest an upper bound for the seqs in the page, or {@link #ANY} if unknown
+ * @param newest an upper bound for the sequence numbers in the page, or {@link #ANY} if unknown
  */
 public record StoredPage(
         long at, int checksum, long changesAt, int changed, int changesChecksum, long newest) {

@@ -3,11 +3,13 @@ package io.ashlar.dataplane.store.log.state;
 import java.util.Arrays;
 
 /**
- * Locates the records of a mirror's changes above its floor, which a takeover may need to replay on
- * another mirror. Their seqs are contiguous, so the index is a ring buffer.
+ * Locates the log records of a mirror's recent changes, which a takeover may need to replay on
+ * another mirror. These are the changes above the mirror's floor, the highest sequence number (seq)
+ * known to be committed. Their seqs are contiguous, so the index is a ring buffer.
  *
  * <p>An entry holds the log offset in units of 8 bytes (low 44 bits) and the number of payload
- * blocks (high 20 bits), which {@link Segments} counts as retained.
+ * blocks (high 20 bits). {@link Segments} counts these blocks as in use, so that their segments are
+ * not freed.
  */
 public final class TailIndex {
 

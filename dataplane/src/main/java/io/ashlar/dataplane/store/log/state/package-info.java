@@ -2,8 +2,8 @@
  * The in-memory state of an open device: its mirrors, their block maps, the old block versions that
  * snapshots need, and the usage of each log segment.
  *
- * <p>Only the device thread changes this state. Fast-path reads look at block maps from other
- * threads, and validate what they saw with {@link MapSeqLock}.
+ * <p>Only the device thread changes this state. Short reads look up block maps from other threads,
+ * and use {@link MapSeqLock} to check that the map did not change during the lookup.
  */
 @Internal
 @NullMarked

@@ -7,8 +7,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock-free queue with many producers and one consumer. A producer pays for a wake-up only if the
- * consumer is parked. The locks of a blocking queue would cost as much as a small write.
+ * A lock-free queue with many producers and one consumer. A producer wakes the consumer only if the
+ * consumer is parked. A standard blocking queue is not used, because its locks would cost as much
+ * as a small write.
  *
  * <p>The queue is unbounded, because higher layers limit the requests in flight.
  */

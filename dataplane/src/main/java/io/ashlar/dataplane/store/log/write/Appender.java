@@ -5,8 +5,9 @@ import io.ashlar.dataplane.store.log.state.MirrorState;
 import java.io.IOException;
 
 /**
- * Appends records that change a mirror. It first lets a running checkpoint store the affected map
- * pages, then appends the record, and then applies it. Runs on the device thread.
+ * Appends records that change a mirror. If a running checkpoint has yet to store the block map
+ * pages that a record changes, those pages are stored first. The record is then appended to the
+ * log, and applied to the mirror's in-memory state. Runs on the device thread.
  */
 public final class Appender {
 

@@ -6,15 +6,16 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The buffer in which log batches are assembled, aligned for direct I/O. While direct writes are in
- * flight it is used as a ring, and the next batch gets a window behind them.
+ * The buffer in which batches of log records are assembled, aligned for direct I/O. While direct
+ * writes from the buffer are in flight, it is used as a ring: the next batch is assembled in a
+ * region (a window) that follows the memory of those writes.
  */
 public final class BatchMemory {
     public static final int PAGE = 4 << 10;
 
     /**
-     * With fewer windows, a window that wraps around would overlap the previous batch and wait for
-     * it.
+     * The ratio of the buffer's size to a window's size. With larger windows, a window that wraps
+     * around would overlap the previous batch, and would have to wait for its write.
      */
     private static final int WINDOWS = 3;
 

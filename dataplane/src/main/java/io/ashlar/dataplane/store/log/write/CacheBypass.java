@@ -5,13 +5,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Selects the log batches that use direct I/O: large batches of long records for mirrors that are
- * not being read. In the page cache they would cost a copy, page allocation and writeback, and
- * would evict data that clients read. Runs on the device thread, except for {@link #expectReads}.
+ * Decides which batches of log records are written with direct I/O. It selects large batches that
+ * consist mostly of long writes to mirrors that clients are not reading. Writing such data through
+ * the page cache would cost a copy, page allocation and writeback, and would evict data that
+ * clients do read. Runs on the device thread, except for {@link #expectReads}.
  */
 public final class CacheBypass {
     /**
-     * Shorter writes are latency-sensitive. They may make up at most an eighth of a direct batch.
+     * The size from which a record counts as long. Shorter writes are latency-sensitive, and may
+     * make up at most an eighth of a direct batch.
      */
     private static final int LONG_RECORD_BYTES = 32 << 10;
 
@@ -19,7 +21,8 @@ public final class CacheBypass {
     private static final int LARGE_BATCH_BYTES = 128 << 10;
 
     /**
-     * How many smaller batches may follow a large one. Switching methods also costs a disk request.
+     * How many smaller batches after a large one also use direct I/O. Switching back to buffered
+     * writes would cost a disk request too.
      */
     static final int FOLLOWERS = 8;
 

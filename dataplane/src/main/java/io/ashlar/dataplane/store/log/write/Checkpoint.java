@@ -19,16 +19,16 @@ import java.util.List;
 
 /**
  * Stores the block maps as of one log position, so that recovery can start there and older segments
- * can be freed. It runs in steps on the device thread, while writes continue.
+ * can be freed. A checkpoint runs in steps on the device thread, while writes continue.
  *
- * <p>Crash order:
+ * <p>The steps run in this order, which makes a crash safe at any point:
  *
  * <ol>
- *   <li>Append every map page that was dirty at the position, at the latest just before it changes
- *       again.
+ *   <li>Append every map page that was dirty at the checkpoint's position. If a new write is about
+ *       to change such a page, the page is appended first.
  *   <li>Append the index parts that locate those pages.
  *   <li>Sync the log.
- *   <li>Replace the root, which locates the index parts.
+ *   <li>Replace the checkpoint root, the file that locates the index parts.
  *   <li>Free the segments that only the old root needed.
  * </ol>
  *

@@ -15,9 +15,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Group commit. One sync makes the log, and a changed device table or checkpoint root, durable for
- * all waiting requests. At most one sync is in flight, and requests that arrive meanwhile share the
- * next. Runs on the device thread; the I/O itself is an {@link IoTask}.
+ * Implements group commit: one sync serves all waiting requests. It makes the log durable, and also
+ * the device table and the checkpoint root if they have changed. At most one sync is in flight, and
+ * the requests that arrive meanwhile share the next sync. Runs on the device thread; the I/O itself
+ * is an {@link IoTask}.
  */
 public final class Durability {
 
@@ -150,14 +151,14 @@ public final class Durability {
         }
 
         /**
-         * Writes in crash order.
+         * Writes in an order that makes a crash safe at any point.
          *
          * <ol>
          *   <li>Sync the log.
-         *   <li>Write the mark that records this.
-         *   <li>Replace the table, which may refer to the log's content.
-         *   <li>Replace the root, which points into the log and omits mirrors that the table no
-         *       longer has.
+         *   <li>Write the mark that shows how far the log is synced.
+         *   <li>Replace the device table, which may refer to the log's content.
+         *   <li>Replace the checkpoint root. It comes last, because it points into the log, and
+         *       omits mirrors that the new table no longer has.
          * </ol>
          */
         @Override

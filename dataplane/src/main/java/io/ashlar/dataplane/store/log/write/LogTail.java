@@ -28,9 +28,10 @@ import java.util.function.LongSupplier;
  * <p>A batch that {@link CacheBypass} selects is submitted with direct I/O, and is still in flight
  * when the flush returns.
  *
- * <p>If {@code aheadBytes} is positive, zeros are written beyond the end of the log. Each buffered
- * write fills its last page. Before a small sync, space that was never written is zeroed ahead,
- * because each sync into such space forces a file system journal commit.
+ * <p>If {@code aheadBytes} is positive, zeros are written beyond the end of the log, for two
+ * reasons. Each buffered write is padded to the end of its last page, so that the kernel need not
+ * read that page from the disk. Before a small sync, file space that was never written is zeroed in
+ * advance, because each sync into such space would force a commit of the file system's journal.
  */
 public final class LogTail {
 
@@ -40,7 +41,10 @@ public final class LogTail {
     /** Zeroing ahead does not speed up syncs that are larger than this. */
     private static final long SMALL_SYNC = 64 << 10;
 
-    /** A record that every reader ignores, because no mirror has birth 0. */
+    /**
+     * A filler record that every reader ignores, because its owner has a {@code birth} of 0, which
+     * no mirror has.
+     */
     private static final LogRecord FILLER =
             new LogRecord(
                     RecordType.ZERO, true, new Owner(1, 0), Position.START, 0, 1, 0, new byte[0]);
@@ -153,8 +157,9 @@ public final class LogTail {
     }
 
     /**
-     * Returns whether an offset found in a map may not be in the file yet. Thread-safe. It errs
-     * towards true for offsets in the following segment, which is rarely in use.
+     * Returns whether the data at an offset found in a map may not have been written to the file
+     * yet. Thread-safe. It can wrongly return true for offsets in the next segment of the file,
+     * which does little harm because that segment is rarely in use.
      */
     public boolean maybeUnwritten(long at) {
         long from = unwritten;
@@ -256,7 +261,8 @@ public final class LogTail {
         if (buffer.position() == 0) {
             return;
         }
-        // File systems serialize a direct write behind all others if it shares a block with one.
+        // Pad a direct write to a page boundary. If it shared a file system block with another
+        // direct write, the file system would make it wait for all writes in flight.
         int toPage = (int) (-end() & (Math.max(PAGE, superblock.unit()) - 1));
         if (bypass.bypasses(buffer.position())
                 && last.isPresent()

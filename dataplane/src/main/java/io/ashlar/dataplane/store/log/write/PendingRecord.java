@@ -22,7 +22,7 @@ import java.util.List;
 /**
  * A log record with its payload, ready to be appended.
  *
- * @param payload whole blocks; the array is shared with the sender
+ * @param payload the data of whole blocks; the array is shared with the request, not copied
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record PendingRecord(LogRecord record, byte[] payload) {
@@ -84,7 +84,10 @@ public record PendingRecord(LogRecord record, byte[] payload) {
         return new LogRecord(type, false, owner, position, 0, count, 0, reservedPages, body);
     }
 
-    /** Omits the snapshot list if it is empty before and after, so that the old format suffices. */
+    /**
+     * Encodes the start of a resync. The snapshot list is omitted if the mirror has no snapshots
+     * before or after the record, so that the device can keep the format version without snapshots.
+     */
     private static PendingRecord resync(
             MirrorState mirror, JournalRecord.ResyncStart start, int reservedPages) {
         byte[] stale = StaleBody.encode(start.stale());

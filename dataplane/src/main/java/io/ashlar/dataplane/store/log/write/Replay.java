@@ -75,7 +75,10 @@ public final class Replay {
         sequenced(mirror, record, at);
     }
 
-    /** With snapshots, a written block stays stale, because only a copy brings its old versions. */
+    /**
+     * Records a write or zeroing. Its blocks are no longer stale, unless the mirror has snapshots:
+     * only a resync copy delivers the old versions that those need.
+     */
     private static void changed(MirrorState mirror, LogRecord record, long at) {
         if (mirror.versions.cuts().isEmpty()) {
             mirror.stale.remove(new BlockRange(record.first(), record.blocks()));
@@ -144,9 +147,9 @@ public final class Replay {
     }
 
     /**
-     * Adopts a map page that an interrupted checkpoint stored, if it matches the page in memory.
-     * The next checkpoint then need not store it again, and has enough space for the remaining
-     * pages.
+     * Reuses a map page that an interrupted checkpoint had stored, if it matches the page in
+     * memory. The next checkpoint then need not store that page again, so the space left in the log
+     * still suffices for the remaining pages.
      */
     private static void stored(MirrorState mirror, LogRecord record, long payloadAt) {
         BlockMap map = mirror.versions.map(record.layer());

@@ -8,29 +8,37 @@ import io.ashlar.dataplane.store.log.state.MapPageCache;
 import io.ashlar.dataplane.store.log.state.Segments;
 
 /**
- * Decides whether a record may be appended, and reports the device's free space. Runs on the device
- * thread.
+ * Decides whether the device has space for a record, and reports the device's free space. Runs on
+ * the device thread.
  *
- * <p>Some segments are withheld from new data, so that trims, zeroing, repairs, the cleaner and
- * checkpoints can always proceed (protocol.md, P8). Live data may fill 13/16 of the rest. At a
- * higher utilization, write amplification would be large, and storing the changed maps would cost
- * as much space as cleaning gains.
+ * <p>Some segments are reserved, and cannot be used for new data, so that trims, zeroing, repairs,
+ * garbage collection and checkpoints can always proceed (protocol.md, P8). Live data may fill 13/16
+ * of the other segments. At a higher utilization, write amplification would be large, and storing
+ * the changed block maps would use as much space as garbage collection frees.
  *
- * <p>The reported free space is lower than the admitted space by a margin. Refusing a change that
- * already has its seq harms its volume, and other volumes may consume the space while the change is
- * in flight. The margin absorbs such changes. Resync copies may not use it.
+ * <p>The device reports less free space than it really has; the difference is the margin. A
+ * coordinator checks the reported space before it gives a write a sequence number, but other
+ * volumes may consume that space while the write is in flight. Refusing the write at that point
+ * would disrupt its volume, so such writes are stored in the margin. Resync copies may not use the
+ * margin.
  */
 public final class SpacePolicy {
 
     private static final int CLEANER_SEGMENTS = 3;
 
-    /** The part of the reserve that trims, zeroing and repairs may not use either. */
+    /**
+     * The number of reserved segments that only garbage collection and checkpoints may use. Even
+     * trims, zeroing and repairs must leave them free.
+     */
     private static final int CLEANER_ONLY_SEGMENTS = 2;
 
     /** The margin is the capacity divided by this, up to {@link #LARGEST_MARGIN}. */
     private static final int MARGIN_DIVISOR = 32;
 
-    /** Enough for 256 volumes with a maximum-size change in flight, each counted twice. */
+    /**
+     * The largest margin. It is enough for 256 volumes that each have a change of the maximum size
+     * in flight, with each change counted twice.
+     */
     private static final long LARGEST_MARGIN = 512L << 20;
 
     /** The log bytes needed to move a block: its data, its entry and its share of a header. */
@@ -103,8 +111,9 @@ public final class SpacePolicy {
     }
 
     /**
-     * On a copy-on-write file system, even a free segment needs new space. Keeps headroom for the
-     * changes in flight and the cleaner; the device reports no free space while any is missing.
+     * Reserves file system space for the changes in flight and for garbage collection. This is
+     * needed on a copy-on-write file system, where even writing to a free segment takes new space.
+     * While that reserve is incomplete, the device reports no free space.
      */
     public void keepHeadroom(DeviceFile log) {
         long bytes = margin + bytesOf(CLEANER_SEGMENTS + 1);
@@ -112,8 +121,9 @@ public final class SpacePolicy {
     }
 
     /**
-     * Returns whether the live data limit allows a record. If the file system has filled up, all
-     * writes are admitted, because their coordinators saw free space when they sent them.
+     * Returns whether the limit on live data allows a record. If the file system has filled up, all
+     * client writes are admitted, because the device still reported free space when their
+     * coordinators sent them.
      *
      * @param liveBytesAdded the live bytes that the record adds
      */
@@ -153,8 +163,8 @@ public final class SpacePolicy {
     }
 
     /**
-     * Returns the size of the log's front: enough half-full segments for the live data, plus a few
-     * for cleaning.
+     * Returns the target size of the log in segments, called its front. It is enough to hold the
+     * live data in half-full segments, plus a few segments for cleaning.
      */
     public int front() {
         long loose = 2 * segments.keptBlocks() * BLOCK_COST / tail.maxRecordBytes();
@@ -172,9 +182,10 @@ public final class SpacePolicy {
     }
 
     /**
-     * Returns the highest utilization of a segment that the cleaner may start on; negative if there
-     * is space for none. Its live blocks, the map pages that they dirty, and the map pages stored
-     * in it must all fit into the log before the segment is freed.
+     * Returns the highest utilization of a segment that there is enough free space to clean, or a
+     * negative number if no segment can be cleaned. Before the segment is freed, the log must take
+     * its live blocks, the map pages that moving them makes dirty, and the map pages that are
+     * stored in it.
      */
     public double maxVictimUtilization() {
         double spare = bytesOf(segments.free()) + tail.remainingBytes() - checkpointBytes();

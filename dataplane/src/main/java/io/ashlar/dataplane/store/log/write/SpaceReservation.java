@@ -6,10 +6,11 @@ import java.io.IOException;
 import java.util.function.IntSupplier;
 
 /**
- * Preallocates file system space ahead of the log. The file system may be shared, and so may fill
- * up before the device does. The device then shrinks to the space it has and behaves as full:
- * changes in flight use the preallocated space, and new ones are refused. It grows again when the
- * file system has space (protocol.md, P8). Runs on the device thread.
+ * Preallocates file system space ahead of the end of the log. The file system may be shared with
+ * other users, and so may fill up before the device does. The device then limits itself to the
+ * space that it has already allocated, and behaves as full: changes in flight use the preallocated
+ * space, and new changes are refused. The limit is lifted when the file system has space again
+ * (protocol.md, P8). Runs on the device thread.
  */
 public final class SpaceReservation {
 
@@ -68,7 +69,10 @@ public final class SpaceReservation {
         }
     }
 
-    /** While the file system is full, each call tries one segment, to detect when space returns. */
+    /**
+     * Returns whether to preallocate another segment. While the file system is full, each call of
+     * {@code extend} tries one segment, to detect when space is available again.
+     */
     private boolean wantsMore(int before) {
         int free = segments.free() - (segments.count() - preallocated);
         return free < ahead.getAsInt() || (scarce && preallocated == before);
